@@ -36,7 +36,7 @@ it.each([
 
 const arbitraries = { send: () => fc.record({ cents: fc.nat() }) }
 
-it.each<readonly [string, Schema.Top, object?]>([
+it.for<readonly [string, Schema.Top, object?]>([
   ["a class", Deposit],
   ["JSON", Schema.Json],
   ["an unknown value", Schema.Unknown],
@@ -49,7 +49,7 @@ it.each<readonly [string, Schema.Top, object?]>([
   ["an unknown value with an arbitrary", Schema.Unknown, { arbitraries }],
   ["an array of weight 0", Schema.Array(Schema.Int), { weights: { send: 0 } }],
   ["an array whose weight is computed as 0", Schema.Array(Schema.Int), { weights: () => ({ send: 0 }) }],
-])("%s works", (_, payload, more = {}) => {
+])("%s works", ([, payload, more]) => {
   const { system, successes } = systemWith(payload, more)
   const scenario = defineScenario({ system })
   const result = runValid(scenario, scenario.script(1))
