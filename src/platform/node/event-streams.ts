@@ -95,7 +95,7 @@ export interface NodeSystemEvents<Inputs> {
   /**
    * Creates the invariant that the calls are linearizable for a model. By default, the call `write` with the input 7 is the model's
    * `{ _tag: "write", value: 7 }`, and the fields of an object are copied. `input` replaces that translation, and returns undefined to skip a call.
-   * `output` translates a response.
+   * A call whose input is a plain key needs that, as in `{ _tag: "get", key: input }`. `output` translates a response.
    */
   readonly linearizable: <State, Input, Output>(
     model: Model<State, Input, Output>,

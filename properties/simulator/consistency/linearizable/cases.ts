@@ -19,8 +19,10 @@ export const cases: readonly Case[] = [
   { name: "a cas-register of unique values", toy: toys.uniqueCasRegisters, shape: few },
   { name: "a text", toy: toys.keyValues, shape: fewer },
   { name: "a text of unique parts", toy: toys.uniqueKeyValues, shape: fewer },
+  { name: "a text or a number", toy: toys.mixedKeyValues, shape: fewer },
   { name: "a list", toy: toys.listAppends, shape: fewer },
   { name: "a list of unique elements", toy: toys.uniqueListAppends, shape: fewer },
   { name: "a queue", toy: toys.queues, shape: fewer },
   { name: "a queue of unique values", toy: toys.uniqueQueues, shape: fewer },
+  { name: "a queue with many timeouts", toy: toys.queues, shape: { ...fewer, operations: 12, unanswered: 2 } },
 ] as unknown as readonly Case[]

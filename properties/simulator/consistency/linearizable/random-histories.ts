@@ -141,6 +141,16 @@ export const uniqueKeyValues = texts((pick, nth) => {
   return { _tag: pick % 5 === 2 ? "put" : "append", key: "k", value }
 })
 
+/** Strings and numbers, which the model's type does not allow, but a system's calls may have. */
+export const mixedKeyValues: Toy<KeyValueInput> = {
+  ...texts((pick) => {
+    const value = [7, 1, "a", "7"][(pick >> 2) % 4] as string
+    if (pick % 4 < 2) return { _tag: "get", key: "k" }
+    return { _tag: pick % 4 === 2 ? "put" : "append", key: "k", value }
+  }),
+  lie: (input, pick, truth) => (input._tag === "get" ? [7, "7", "7a", 8][pick % 4] : truth),
+}
+
 const lists = (input: (pick: number, nth: number) => ListAppendInput): Toy<ListAppendInput> => ({
   model: listAppend(),
   input,
