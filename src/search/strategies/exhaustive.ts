@@ -180,6 +180,19 @@ const mainKindOf = <Kind extends string>(kind: Kind | "blackout" | "burst") => {
   return kind === "burst" ? "crash" : kind
 }
 
+const recordedPoints = (scenario: Scenario, faultFree: Input, kind: ExhaustiveKind): readonly InjectionPoint[] => {
+  const recorded = run(scenario, faultFree, { digest: false, metrics: false })
+  const points = injectionPointsOf(scenario, faultFree, kind, stepsOf(recorded))
+  recorded.trace.release()
+  return points
+}
+
+/** The texts that `after` can match, in alphabetical order. A step that does several things has a text for each. */
+export const stepTexts = (scenario: Scenario, faultFree: Input, kind: ExhaustiveKind): readonly string[] => {
+  const texts = recordedPoints(scenario, faultFree, kind).flatMap(({ after }) => after.split(", "))
+  return [...new Set(texts)].filter((text) => text !== "").sort()
+}
+
 /**
  * The faults for each run of an exhaustive search, given an input without faults. `after` keeps only those that follow
  * a matching step.
@@ -194,9 +207,7 @@ export const exhaustiveFaults = (
   const main = mainKindOf(kind)
   if (excluded.includes(main))
     throw new DefinitionError(`${scenario.name}: a search of every ${kind} needs ${main} faults, but they are excluded`)
-  const recorded = run(scenario, faultFree, { digest: false, metrics: false })
-  const points = injectionPointsOf(scenario, faultFree, kind, stepsOf(recorded))
-  recorded.trace.release()
+  const points = recordedPoints(scenario, faultFree, kind)
   return roundRobinByClass(points.filter((point) => point.after.includes(after))).map(
     (faults) => () => faults().filter((fault) => !excluded.includes(fault.kind)),
   )
