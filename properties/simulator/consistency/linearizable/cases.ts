@@ -24,5 +24,5 @@ export const cases: readonly Case[] = [
   { name: "a list of unique elements", toy: toys.uniqueListAppends, shape: fewer },
   { name: "a queue", toy: toys.queues, shape: fewer },
   { name: "a queue of unique values", toy: toys.uniqueQueues, shape: fewer },
-  { name: "a queue with many timeouts", toy: toys.queues, shape: { ...fewer, operations: 12, unanswered: 2 } },
+  { name: "a queue with many timeouts", toy: toys.queues, shape: { ...fewer, minOperations: 8, unanswered: 2 } },
 ] as unknown as readonly Case[]
