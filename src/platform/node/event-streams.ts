@@ -25,7 +25,8 @@ import {
   successes,
   Undecidable,
 } from "#simulator/kit"
-import { asJson, failureOf } from "./programs.ts"
+import { asJson } from "./copies.ts"
+import { failureOf, resultOf } from "./programs.ts"
 import { RecordedValue } from "./server-node.ts"
 
 /** An operation of a client. `response` is set if the outcome is `ok`, and `reason` otherwise. */
@@ -49,7 +50,8 @@ export interface NodeSystemEvents<Inputs> {
   ) => Events<{ readonly id: string; readonly input: Inputs[Name] }>
   /**
    * Emits when the client's function returns. `response` is its result, copied as JSON. NaN, infinities and bigints become strings, and
-   * a Set or a Map becomes an array.
+   * a Set or a Map becomes an array. An error keeps its `name` and `message`, and a response of `fetch` its `ok` and `status`. A result with a
+   * cycle, such as a response of axios, violates `no-defects`.
    */
   readonly successes: <Name extends keyof Inputs & string>(
     name: Name,
@@ -149,12 +151,11 @@ const uncheckedEventsOf = (
       group.requests.size > 0,
       "a function needs a client to run on; add calls and client, or pass a stream",
     )
-    return noLostWrites(
-      description,
-      acknowledged,
-      Effect.tryPromise({ try: async () => asJson(await stored()), catch: failureOf }),
-      options,
+    // A list that cannot be copied does not show that a write is lost.
+    const read = Effect.catchDefect(resultOf("final read of noLostWrites", stored), (error) =>
+      Effect.fail(new Undecidable({ reason: (error as Error).message })),
     )
+    return noLostWrites(description, acknowledged, read, options)
   },
   available: (description, options) => {
     const { duringFaults, ...others } = options ?? {}

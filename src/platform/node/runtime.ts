@@ -515,6 +515,13 @@ export class Runtime implements NodeRuntime {
     throw new Error("The process has exited.")
   }
 
+  /** Ends the process with an error that the program can neither catch nor listen to. */
+  abort(error: unknown): never {
+    this.close()
+    this.#crash(error)
+    throw new Error("The process has exited.")
+  }
+
   /** Reports an error as if the program had no listener for it. */
   #crash(error: unknown): void {
     this.#uncaught = { error, isFatal: true }

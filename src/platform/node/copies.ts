@@ -1,0 +1,66 @@
+/**
+ * Copies a program's values as JSON, for the trace and the invariants. JSON turns many values into `null` or `{}`, and those
+ * satisfy checks that the original fails, such as `null >= 0`. So a copy keeps what it can, and reports what it cannot.
+ */
+import { isBoxedPrimitive, isNativeError, isPromise } from "node:util/types"
+import * as Predicate from "effect/Predicate"
+
+const tagOf = (value: unknown): string => Object.prototype.toString.call(value).slice("[object ".length, -1)
+
+/** Replaces a value that JSON would lose by plain data. */
+const keepLossy = (value: unknown): unknown => {
+  if (typeof value === "bigint" || (typeof value === "number" && !Number.isFinite(value))) return String(value)
+  if (value instanceof Set || value instanceof Map) return [...value]
+  // The fields of an error are not enumerable, and those of a response are getters. Both can have further fields.
+  if (isNativeError(value) || value instanceof Error) return { ...value, name: value.name, message: value.message }
+  if (tagOf(value) !== "Response") return value
+  const { ok, status } = value as Response
+  return { ...(value as object), ok, status }
+}
+
+/** Copies a value that is known to be free of cycles, such as a copy. */
+export const asJson = (value: unknown): unknown =>
+  JSON.parse(JSON.stringify(value, (_key, each) => keepLossy(each)) ?? "null")
+
+const hasGetters = (value: object): boolean => {
+  const prototype: object | null = Object.getPrototypeOf(value)
+  if (prototype === null || Object.getPrototypeOf(prototype) === null) return false
+  const descriptors = Object.values(Object.getOwnPropertyDescriptors(prototype))
+  return descriptors.some(({ get }) => get !== undefined) || hasGetters(prototype)
+}
+
+/** Whether JSON copies a value as `{}`, although it has contents: a promise, an iterator, `Headers`, or a class with getters. */
+const isOpaque = (value: unknown): value is object => {
+  if (!Predicate.isObject(value) || ArrayBuffer.isView(value) || isBoxedPrimitive(value)) return false
+  return Object.keys(value).length === 0 && (tagOf(value) !== "Object" || hasGetters(value))
+}
+
+const warningAbout = (what: string, key: string, value: object): string => {
+  const type = tagOf(value) === "Object" ? value.constructor.name : tagOf(value)
+  const [kind, advice] = isPromise(value)
+    ? ["a promise", "Add await"]
+    : [`an object of the type ${type}`, "Use plain data"]
+  const place = key === "" ? `is ${kind}` : `has ${kind} in ${/^\d+$/.test(key) ? "a list" : `its field "${key}"`}`
+  return `The ${what} ${place}, which invariants see as {}. ${advice}.`
+}
+
+/**
+ * Copies a value of a program, and calls `warn` with a sentence for each part that it loses. `what` names the value, as in
+ * `result of "read"`. If it throws, that must not count as a failure of the program's call, because invariants skip those.
+ */
+export const copyOf = (what: string, value: unknown, warn: (sentence: string) => void): unknown => {
+  const replace = (key: string, original: unknown): unknown => {
+    const each = keepLossy(original)
+    if (isOpaque(each)) warn(warningAbout(what, key, each))
+    return each
+  }
+  try {
+    return JSON.parse(JSON.stringify(value, replace) ?? "null")
+  } catch (error) {
+    const [cause] = String(Object(error).message ?? error).split("\n")
+    const problem = cause?.includes("circular")
+      ? "has a cycle, so JSON cannot copy it"
+      : `cannot be copied as JSON (${cause})`
+    throw new Error(`the ${what} ${problem}; use plain data instead, such as response.data or response.status`)
+  }
+}
