@@ -174,6 +174,11 @@ describe("the fault syntax", () => {
 describe("errors", () => {
   it.each([
     ["crsh:n1@2s", "unknown fault kind 'crsh' in 'crsh:n1@2s'; did you mean crash? valid values: latency, loss"],
+    ["restart:n1@400", "unknown fault kind 'restart' in 'restart:n1@400'; did you mean bounce?"],
+    ["restart:*@400", "did you mean upgrade?"],
+    ["link stall:n1->n2@1s", "did you mean clog?"],
+    ["outage:east@1s", "did you mean power?"],
+    ["stall:n3->*@1s", "'n3->*' is not a valid target for stall in 'stall:n3->*@1s'; did you mean clog (link stall)?"],
     ["qqq:n1@2s", "unknown fault kind 'qqq' in 'qqq:n1@2s'; valid values: latency"],
     ["toString:n1@2s", "unknown fault kind 'toString'"],
     ["crash", "missing target in 'crash'; write it like crash:n1@2s+1s"],

@@ -55,8 +55,13 @@ const matchBySegment = (word: string, names: readonly string[]): string | undefi
  * The error for an unknown name, such as `unknown fault kind 'crsh'; did you mean crash? valid values: latency, loss,
  * …`.
  */
-export const formatUnknownName = (word: string, names: readonly string[], noun: string, where = ""): string => {
-  const suggestion = closestName(word, names)
+export const formatUnknownName = (
+  word: string,
+  names: readonly string[],
+  noun: string,
+  where = "",
+  suggestion = closestName(word, names),
+): string => {
   const hint = suggestion === undefined ? "" : `did you mean ${suggestion}? `
   return `unknown ${noun} ${quote(word)}${where}; ${hint}${names.length === 0 ? "none is defined" : `valid values: ${names.join(", ")}`}`
 }
