@@ -81,6 +81,7 @@ describe("without a terminal", () => {
 
   it.each([
     [["77"], "there is no lesson '77'; choose a number from 1 to"],
+    [["sloppy-quorum"], "there is no lesson 'sloppy-quorum'; did you mean sloppy-quorums? choose"],
     [["two"], "there is no lesson 'two'"],
     [["quorums", "--answers", "x"], "--answers x must have one letter per question: a, b"],
     [["quorums", "--repair", "z"], "--repair z must be one of a, b, c"],

@@ -26,18 +26,24 @@ import {
   parOf,
   type Submission,
 } from "#lessons"
-import { quote } from "#simulator/text"
+import { closestName, quote } from "#simulator/text"
 import { writeState } from "../output/files.ts"
 import { readText, refuse, type UsageError } from "../usage.ts"
 
 /** Finds a lesson by the name or the number that the user typed. */
 export const findLesson = (lessons: readonly Lesson[], typed: string): Result.Result<Lesson, string> => {
   const found = /^\d+$/.test(typed) ? lessons[Number(typed) - 1] : lessons.find(({ name }) => name === typed)
-  return found === undefined
-    ? Result.fail(
-        `there is no lesson ${quote(typed)}; choose a number from 1 to ${lessons.length}, or a name from snowglobe lesson`,
+  if (found !== undefined) return Result.succeed(found)
+  const suggestion = /^\d+$/.test(typed)
+    ? undefined
+    : closestName(
+        typed,
+        lessons.map(({ name }) => name),
       )
-    : Result.succeed(found)
+  const hint = suggestion === undefined ? "" : `did you mean ${suggestion}? `
+  return Result.fail(
+    `there is no lesson ${quote(typed)}; ${hint}choose a number from 1 to ${lessons.length}, or a name from snowglobe lesson`,
+  )
 }
 
 /** Returns an error message if `--answers` or `--repair` has letters that the lesson does not offer. */
