@@ -14,7 +14,8 @@ export const toMermaid = (sequence: SequenceView, notes: readonly string[]): str
   const lineOf = (row: SequenceRow): string => {
     const text = escapeMermaid(`${row.step === undefined ? "" : `(${row.step}) `}${signOf(row.tone)}${row.label}`)
     if (isMessage(row)) return `p${row.from}${row.isLost === true ? "-x" : "->>"}p${row.to}: ${text}`
-    return `Note over ${row.from === undefined ? everyActor : `p${row.from}`}: ${text}`
+    const actor = row.from ?? row.lane
+    return `Note over ${actor === undefined ? everyActor : `p${actor}`}: ${text}`
   }
   const lines = [
     ...actors.map(({ name, role, region = "" }, nth) => {

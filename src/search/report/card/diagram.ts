@@ -3,8 +3,9 @@
  * the nodes. A row's tone follows from its kind, unless its side has set one. Each fault that lasts during the rows is a band behind them.
  */
 
+import { zip } from "effect/Array"
 import { type SequenceRow, type SequenceView, type Tone, toSeconds } from "#simulator/run"
-import { targetsOneMessage } from "#simulator/world"
+import { type Fault, faultShape, Kind, targetsOneMessage } from "#simulator/world"
 import { withoutId } from "./default-steps.ts"
 import type { Traced } from "./rerunner.ts"
 import type { CardRow, SideRows } from "./side.ts"
@@ -57,12 +58,21 @@ const actorsOf = (run: Traced, lanes: SideRows["lanes"]): Actors => {
   return run.actors(roles).map((actor, nth) => ({ ...actor, region: regionOf(nth) }))
 }
 
+/** The lane of a fault's node, if it has only one, and the diagram shows that node. */
+const laneOfFault = ({ kind, target }: Pick<Fault, "kind" | "target">, actors: Actors): number | undefined => {
+  const lane = actors.findIndex(({ name }) => name === target)
+  return faultShape(kind).targetKind === "node" && lane >= 0 ? lane : undefined
+}
+
 const sequenceRowOf = (run: Traced, row: CardRow, actors: Actors): SequenceRow => {
   const { at, drawn, node, from = node, step, rank } = row
   // A row without a node goes across all lanes.
   const laneOf = (id: string) => (id === "" ? undefined : actors.findIndex(({ name }) => name === id))
+  const { kind, value } = run.result.trace.entry(row.entry)
+  const isFault = drawn === "fault" && (kind === Kind.fault || kind === Kind.heal)
   return {
     at: toSeconds(at),
+    lane: isFault ? laneOfFault(value, actors) : undefined,
     from: laneOf(from),
     to: from === node ? undefined : laneOf(node),
     label: labelOf(run, row),
@@ -75,14 +85,15 @@ const sequenceRowOf = (run: Traced, row: CardRow, actors: Actors): SequenceRow =
 }
 
 /** The faults that overlap the rows. A fault of one message has no band, because that message shows it. */
-const bandsOf = (run: Traced, rows: readonly SequenceRow[]): SequenceView["bands"] => {
+const bandsOf = (run: Traced, rows: readonly SequenceRow[], actors: Actors): SequenceView["bands"] => {
   const [first, last] = [rows[0]?.at ?? 0, rows.at(-1)?.at ?? 0]
-  const isOfMessage = run.result.input.faults.map(({ kind }) => targetsOneMessage(kind))
-  return run.bands().filter(({ from, to }, nth) => from <= last && to >= first && !isOfMessage[nth])
+  return zip(run.bands(), run.result.input.faults)
+    .filter(([{ from, to }, { kind }]) => from <= last && to >= first && !targetsOneMessage(kind))
+    .map(([band, fault]) => ({ ...band, lane: laneOfFault(fault, actors) }))
 }
 
 export const diagramOf = (run: Traced, cardRows: SideRows["rows"], lanes: SideRows["lanes"]): SequenceView => {
   const actors = actorsOf(run, lanes)
   const rows = inOrder(cardRows).map((row) => sequenceRowOf(run, row, actors))
-  return { kind: "sequence", actors, origin: 0, usesNames: true, rows, bands: bandsOf(run, rows) }
+  return { kind: "sequence", actors, origin: 0, usesNames: true, rows, bands: bandsOf(run, rows, actors) }
 }

@@ -46,7 +46,7 @@ export const namedNodes = ({ problem, violated }: Analysis, steps: readonly Defa
   return [...new Set(nodesNamedIn(problem.result, text))]
 }
 
-/** The start or the end of a fault is drawn across all lanes, also if it hits one node. */
+/** The start or the end of a fault names its target, and needs no lane. It is drawn in the lane of its node if there is one. */
 const withFaultAcrossLanes = ({ result }: Traced, row: ReportRow): ReportRow => {
   const { kind, value } = result.trace.entry(row.entry)
   const isStartOrEnd = row.drawn === "fault" && (kind === Kind.fault || kind === Kind.heal)

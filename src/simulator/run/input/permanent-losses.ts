@@ -30,6 +30,10 @@ export const allFaultsOf = (scenario: Scenario, input: Input): readonly Fault[] 
   ...permanentLossesOf(scenario, input),
 ]
 
+/** `allFaultsOf` in the order of their start. A report numbers them in this order. */
+export const faultsByTime = (scenario: Scenario, input: Input): readonly Fault[] =>
+  allFaultsOf(scenario, input).toSorted((a, b) => a.at - b.at)
+
 /** The input with only some of `allFaultsOf`. The servers of a removed loss join the `core`. */
 export const withOnlyFaults = (scenario: Scenario, input: Input, kept: readonly Fault[]): Input => {
   const removed = permanentLossesOf(scenario, input).filter((loss) => !kept.some(({ id }) => id === loss.id))
