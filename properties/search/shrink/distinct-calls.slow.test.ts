@@ -55,3 +55,49 @@ it("keeps the reason of the violation", () => {
   const items = shrunkItems(ofKey0([50, 60]), reasonIn)
   expect(reasonIn(items)).toBe("other")
 })
+
+/** Shrinks a script of 3 writes that are a violation whatever their values, and returns those values in ascending order. */
+const shrunkNumbers = (values: readonly number[], arbitrary?: fc.Arbitrary<number>): readonly number[] => {
+  const Register = RpcGroup.make(Rpc.make("write", { payload: { value: Schema.Number } }))
+  const rule = always("There are at most 2 writes.", ({ on, check }) => {
+    let writes = 0
+    on(Events.calls(Register), () => check(++writes < 3, "there is a third write"))
+  })
+  const system = defineSystem({
+    name: "register",
+    description: "A server accepts numbers.",
+    nodes: { server: serve(Register, { write: () => Effect.void }) },
+    clients: 1,
+    calls: Register,
+    client: client(Register, "server"),
+    invariants: { rule },
+  })
+  const writes = arbitrary && fc.record({ _tag: fc.constant("write" as const), value: arbitrary })
+  const calls = values.map((value, nth) => ({ at: 100 * nth, client: 1, call: { _tag: "write", value } as const }))
+  const scenario = defineScenario({
+    system: writes ? { ...system, calls: () => writes } : system,
+    script: { calls, calmAt: 1000, until: 2000 },
+  })
+  const { operations } = shrink(scenario, scenario.script(1), "rule").input
+  return operations.map(({ call }): number => Object(call).value).toSorted((a, b) => a - b)
+}
+
+const threeOf = (numbers: fc.Arbitrary<number>) => fc.uniqueArray(numbers, { minLength: 3, maxLength: 3 })
+
+it("gives a Schema.Number the values 0, 1 and 2", () =>
+  fc.assert(
+    fc.property(threeOf(fc.integer({ min: -999, max: 999 }).map((whole) => whole + 0.37)), (values) => {
+      expect(shrunkNumbers(values)).toEqual([0, 1, 2])
+    }),
+    { numRuns: 5 },
+  ))
+
+it.each([
+  { min: -1000, max: 1000, expected: [0, 1, 2] },
+  { min: 100, max: 1000, expected: [100, 101, 102] },
+  { min: -1000, max: -5, expected: [-7, -6, -5] },
+  { min: 0, max: 1, expected: [0, 0.1, 1] },
+])("gives a double from $min to $max the values $expected", ({ min, max, expected }) => {
+  const values = [0.123, 0.456, 0.789].map((share) => min + share * (max - min))
+  expect(shrunkNumbers(values, fc.double({ min, max, noNaN: true }))).toEqual(expected)
+})

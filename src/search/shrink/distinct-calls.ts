@@ -33,6 +33,24 @@ const simplest = (arbitrary: fc.Arbitrary<unknown>, value: unknown, isAllowed: (
   return value
 }
 
+/** Round numbers near a number: whole ones upwards and then downwards, and then tenths, for a range as narrow as 0 to 1. */
+const roundNumbersNear = (number: number): readonly number[] => {
+  const upwards = Array.from({ length: maxOperations + 1 }, (_, nth) => nth)
+  const offsets = [...upwards, ...upwards.slice(1).map((offset) => -offset)]
+  return [1, 10].flatMap((scale) => offsets.map((offset) => (Math.round(number * scale) + offset) / scale))
+}
+
+/** The copies of a value in which one fraction or -0, at any depth, is replaced by a round number. */
+const withOneRoundNumber = (value: unknown): readonly unknown[] => {
+  if (typeof value === "number") return Number.isInteger(value) && !Object.is(value, -0) ? [] : roundNumbersNear(value)
+  if (Array.isArray(value))
+    return value.flatMap((item, nth) => withOneRoundNumber(item).map((each) => value.with(nth, each)))
+  if (!Predicate.isObject(value)) return []
+  return Object.keys(value).flatMap((name) =>
+    withOneRoundNumber(value[name]).map((field) => ({ ...value, [name]: field })),
+  )
+}
+
 /** Simple calls that differ from `call` in one field, and equal no call of the smallest input. They derive from the `originals`. */
 const alternativesTo = (reduction: Reduction, call: Call, originals: readonly Call[]): readonly Call[] => {
   const { system, parameters } = resolveSetup(reduction.scenario, reduction.smallest)
@@ -44,7 +62,9 @@ const alternativesTo = (reduction: Reduction, call: Call, originals: readonly Ca
   const alternatives = originals
     .flatMap((original) => withOneFieldOf(call, original))
     .filter(isAlternative)
-    .map((each) => simplest(arbitrary, each, isAlternative) as Call)
+    .map((each) => simplest(arbitrary, each, isAlternative))
+    // The simplest double that differs from 0 is 5e-324 or -0, where a reader expects 1.
+    .map((each) => (withOneRoundNumber(each).find(isAlternative) ?? each) as Call)
   return [...new Map(alternatives.map((each) => [JSON.stringify(each), each])).values()]
 }
 
