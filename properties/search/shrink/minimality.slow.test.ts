@@ -33,3 +33,10 @@ it.each(rotating(designs, isThorough ? 40 : 160))(
     expectMinimal(storm, violation)
   },
 )
+
+// A result with 2 faults gets no variations, so this needs a pass of its own.
+it("removes a crash that only decides which node leads", () => {
+  const storm = scenarios.find(({ name }) => name === "replication/storm") ?? expect.fail()
+  const { violation } = shake(storm, { seed: 1, numRuns: 1, design: { ack: "local" } })
+  expect(violation?.input.faults).toMatchObject([{ kind: "partition" }])
+})

@@ -1,4 +1,4 @@
-/** Shrinking passes for delayed messages and drifting clocks. A search delays dozens of single messages, where a person would stall one link. */
+/** Shrinking passes for delayed messages. A search delays dozens of single messages, where a person would stall one link. */
 import { Kind } from "#simulator/kernel"
 import {
   delaysOneMessage,
@@ -8,7 +8,6 @@ import {
   linkEnds,
   messageDelayOf,
   parseMessageTarget,
-  targetsOneMessage,
 } from "#simulator/world"
 import type { Reduction } from "./shrink-state.ts"
 
@@ -66,29 +65,6 @@ export const mergeDelays = (reduction: Reduction): void => {
   while (once());
 }
 
-/** The time at which the last call returns under these faults, or undefined if none returns. */
-const lastReturnUnder = (reduction: Reduction, faults: readonly Fault[]): number | undefined => {
-  const { trace } = reduction.replay({ ...reduction.smallest, faults })
-  const at = [...trace].findLast(({ kind }) => kind === Kind.return)?.at
-  trace.release()
-  return at
-}
-
-/**
- * Removes several lost or late messages at once, and moves the other faults earlier by the time that the calls gain. Such messages may
- * only postpone a call until another fault hits it.
- */
-export const removeDelaysAndAdvance = (reduction: Reduction): void => {
-  const input = reduction.smallest
-  const delays = input.faults.filter(({ kind }) => targetsOneMessage(kind))
-  const rest = input.faults.filter((fault) => !delays.includes(fault))
-  if (delays.length < 2 || rest.length === 0 || !reduction.hasBudget) return
-  const [delayed, prompt] = [lastReturnUnder(reduction, delays), lastReturnUnder(reduction, [])]
-  if (delayed === undefined || prompt === undefined || delayed <= prompt) return
-  const faults = rest.map((fault) => ({ ...fault, at: Math.max(0, fault.at - (delayed - prompt)) }))
-  reduction.tryCandidate({ ...input, faults })
-}
-
 /**
  * Moves each `late` fault to the millisecond in which its message is sent. Other passes change that time, and the fault would
  * still apply, but reports and fault budgets take its start as the start of the delay.
@@ -105,17 +81,4 @@ export const alignLateMessages = (reduction: Reduction): void => {
     return at === undefined || at <= fault.at ? fault : { ...fault, at: Math.floor((at - 1) / 1000) * 1000 }
   })
   reduction.tryCandidate({ ...input, faults })
-}
-
-/**
- * Removes all drifts at once, and turns each immediate restart into a crash. Drifting clocks may only make the peers time out before
- * the node is back.
- */
-export const tradeDriftsForDowntime = (reduction: Reduction): void => {
-  const input = reduction.smallest
-  const rest = input.faults.filter(({ kind }) => kind !== "drift")
-  if (rest.length === input.faults.length || !rest.some(({ kind }) => kind === "bounce")) return
-  const faults = rest.map((fault) => (fault.kind === "bounce" ? { ...fault, kind: "crash" as const } : fault))
-  // The timeouts now take longer, and so must the crash, which lasts until the recovery phase.
-  reduction.tryCandidate({ ...input, faults, calmAt: 2 * input.calmAt, until: input.until + input.calmAt })
 }
