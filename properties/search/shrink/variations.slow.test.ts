@@ -101,7 +101,7 @@ it.each(heavyKinds)("replace 3 pauses by one %s, unless the user has excluded it
 
 it("leave 2 faults of the 5 that a late grant seems to need, with any number of processes", async () => {
   const shakeWith = async (jobs: string) => {
-    const load = ["--load", "properties/search/shrink/mutex.ts", "--design", "bug=any-grant"]
+    const load = ["--load", "properties/support/fixtures/mutex.ts", "--design", "bug=any-grant"]
     const { json } = await runCliJson("shake", "mutex/storm", ...load, "--seed", "1", "--jobs", jobs)
     const { faults, operationNames, found, replay } = json.report
     return { faults, operationNames, steps: found.steps, replay }
