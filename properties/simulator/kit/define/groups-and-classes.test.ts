@@ -27,21 +27,26 @@ describe("the group of atEnd", () => {
   const resultOf = (last: ReturnType<typeof atEnd>) =>
     simulate(defineSystem({ ...shop, invariants: { last } }), { calls: [pay] }).invariants[0]
 
-  it("is refused if the clients have none of its calls", () =>
-    expect(() => resultOf(atEnd(Admin, "It dumps.", (admin) => admin.dump()))).toThrow(
-      /^shop: invariants.last: its group has dump, but the clients make no such call; [^\n]*$/,
-    ))
-
   it("may have further requests, as long as the check uses none of them", () => {
     expect(resultOf(atEnd(Both, "It pays.", (both) => both.pay()))?.verdict).toBe("holds")
-    expect(resultOf(atEnd(Both, "It dumps.", (both) => both.dump()))).toMatchObject({
+  })
+
+  it.for([Admin, Both])("is explained in one line if the check makes a call that the clients lack", (group) =>
+    expect(resultOf(atEnd(group as typeof Admin, "It dumps.", (admin) => admin.dump()))).toMatchObject({
       verdict: "unknown",
-      undecided: expect.stringContaining("its group has dump, but the clients make no such call"),
-    })
+      undecided: expect.stringMatching(/^its group has dump, but the clients make no such call; [^\n]*$/),
+    }),
+  )
+
+  it.for([Admin, RpcGroup.make()])("leaves the history whole if it has no call of the clients", (group) => {
+    const last = atEnd(group as typeof Admin, "Nobody pays.", (_, all) =>
+      all.length > 0 ? Effect.fail("c1 pays") : Effect.void,
+    )
+    expect(resultOf(last)?.verdict).toBe("violated")
   })
 
   it("does not matter to a check that has its own client", () =>
-    expect(resultOf(atEnd(Admin, "It dumps.", () => client(Admin, "server").dump()))?.verdict).toBe("holds"))
+    expect(resultOf(atEnd(Admin, "It dumps.", (_) => client(Admin, "server").dump()))?.verdict).toBe("holds"))
 
   it("selects the operations of the history", () => {
     const tags: string[] = []
