@@ -19,6 +19,13 @@ class Account {
   }
 }
 
+class Wallet {
+  readonly #balance = -1
+  balance(): number {
+    return this.#balance
+  }
+}
+
 describe("a result", () => {
   it.for([
     { what: "a cycle", result: withCycle, problem: "has a cycle, so JSON cannot copy it" },
@@ -56,11 +63,21 @@ describe("a result", () => {
       result: () => ({ ids: new Set([1]).values() }),
       warning: 'has an object of the type Set Iterator in its field "ids"',
     },
+    { result: () => ({ user7: new Account() }), warning: "has an object of the type Account in a field" },
+    { result: () => new Wallet(), warning: "is an object of the type Wallet" },
+    { result: () => Object.create({ balance: -1 }), warning: "is an object of the type Object" },
+    { result: () => new DataView(new ArrayBuffer(1)), warning: "is an object of the type DataView" },
     { result: () => new ArrayBuffer(1), warning: "is an object of the type ArrayBuffer" },
     { result: () => new URLSearchParams("a=1"), warning: "is an object of the type URLSearchParams" },
   ])("gets a warning if it $warning", async ({ result, warning }) => {
     const { warnings } = await simulate(idle, result)
     expect(warnings).toEqual([expect.stringContaining(`The result of "call" ${warning}, which invariants see as {}.`)])
+  })
+
+  it("may be a proxy that throws for a symbol", async () => {
+    const get = (target: object, key: PropertyKey) =>
+      typeof key === "symbol" ? JSON.parse("") : Reflect.get(target, key)
+    expect((await simulate(idle, () => [new Proxy({ a: 1 }, { get })])).response).toEqual([{ a: 1 }])
   })
 
   it("gets no warning if it is empty for good reason", async () => {

@@ -2,17 +2,20 @@
  * Copies a program's values as JSON, for the trace and the invariants. JSON turns many values into `null` or `{}`, and those
  * satisfy checks that the original fails, such as `null >= 0`. So a copy keeps what it can, and reports what it cannot.
  */
-import { isBoxedPrimitive, isNativeError, isPromise } from "node:util/types"
+import { isBoxedPrimitive, isNativeError, isPromise, isProxy, isTypedArray } from "node:util/types"
 import * as Predicate from "effect/Predicate"
 
-const tagOf = (value: unknown): string => Object.prototype.toString.call(value).slice("[object ".length, -1)
+/** The built-in type of a value, such as `Response`. A proxy is not asked, because it may throw for a key that it lacks. */
+const tagOf = (value: unknown): string =>
+  isProxy(value) ? "Object" : Object.prototype.toString.call(value).slice("[object ".length, -1)
 
 /** Replaces a value that JSON would lose by plain data. */
 const keepLossy = (value: unknown): unknown => {
   if (typeof value === "bigint" || (typeof value === "number" && !Number.isFinite(value))) return String(value)
   if (value instanceof Set || value instanceof Map) return [...value]
   // The fields of an error are not enumerable, and those of a response are getters. Both can have further fields.
-  if (isNativeError(value) || value instanceof Error) return { ...value, name: value.name, message: value.message }
+  if (isNativeError(value) || value instanceof Error)
+    return { ...value, name: value.name, message: String(value.message) }
   if (tagOf(value) !== "Response") return value
   const { ok, status } = value as Response
   return { ...(value as object), ok, status }
@@ -22,17 +25,17 @@ const keepLossy = (value: unknown): unknown => {
 export const asJson = (value: unknown): unknown =>
   JSON.parse(JSON.stringify(value, (_key, each) => keepLossy(each)) ?? "null")
 
-const hasGetters = (value: object): boolean => {
+/** Whether an object has or inherits a property, apart from those that every object has. */
+const hasMembers = (value: object): boolean => {
   const prototype: object | null = Object.getPrototypeOf(value)
-  if (prototype === null || Object.getPrototypeOf(prototype) === null) return false
-  const descriptors = Object.values(Object.getOwnPropertyDescriptors(prototype))
-  return descriptors.some(({ get }) => get !== undefined) || hasGetters(prototype)
+  if (prototype === null) return false
+  return Object.getOwnPropertyNames(value).some((name) => name !== "constructor") || hasMembers(prototype)
 }
 
-/** Whether JSON copies a value as `{}`, although it has contents: a promise, an iterator, `Headers`, or a class with getters. */
+/** Whether JSON copies a value as `{}`, although it has contents: a promise, an iterator, `Headers`, or a class with private fields. */
 const isOpaque = (value: unknown): value is object => {
-  if (!Predicate.isObject(value) || ArrayBuffer.isView(value) || isBoxedPrimitive(value)) return false
-  return Object.keys(value).length === 0 && (tagOf(value) !== "Object" || hasGetters(value))
+  if (!Predicate.isObject(value) || isTypedArray(value) || isBoxedPrimitive(value)) return false
+  return Object.keys(value).length === 0 && (tagOf(value) !== "Object" || hasMembers(value))
 }
 
 const warningAbout = (what: string, key: string, value: object): string => {
@@ -40,7 +43,9 @@ const warningAbout = (what: string, key: string, value: object): string => {
   const [kind, advice] = isPromise(value)
     ? ["a promise", "Add await"]
     : [`an object of the type ${type}`, "Use plain data"]
-  const place = key === "" ? `is ${kind}` : `has ${kind} in ${/^\d+$/.test(key) ? "a list" : `its field "${key}"`}`
+  // A key with a digit usually differs between calls, and each would get its own warning.
+  const field = /\d/.test(key) ? "a field" : `its field "${key}"`
+  const place = key === "" ? `is ${kind}` : `has ${kind} in ${/^\d+$/.test(key) ? "a list" : field}`
   return `The ${what} ${place}, which invariants see as {}. ${advice}.`
 }
 
