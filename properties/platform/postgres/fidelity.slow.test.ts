@@ -47,7 +47,11 @@ describe.skipIf(findPostgres() === undefined)("a Postgres node", () => {
     ))
 
   it("keeps that time after a promotion", () =>
-    expectResults({ 1000: [prepare, "ok"], 2000: ["db INSERT INTO posts (body) VALUES ('b')", "ok"], 5000: [`replica ${age}`, 4] }, "promote:replica@3s", true))
+    expectResults(
+      { 1000: [prepare, "ok"], 2000: ["db INSERT INTO posts (body) VALUES ('b')", "ok"], 5000: [`replica ${age}`, 4] },
+      "promote:replica@3s",
+      true,
+    ))
 
   it("starts an unlogged sequence again after a crash", () => {
     const insert = "db INSERT INTO cache DEFAULT VALUES RETURNING id"
@@ -57,6 +61,20 @@ describe.skipIf(findPostgres() === undefined)("a Postgres node", () => {
         1000: [insert, 1],
         4000: ["db SELECT 1", expect.anything()],
         9000: [insert, 1],
+      },
+      "crash:db@2s+500",
+    )
+  })
+
+  it("keeps the keys of an unlogged table unique if a prepared transaction has read it", () => {
+    const insert = "db INSERT INTO cache DEFAULT VALUES"
+    return expectResults(
+      {
+        500: ["db CREATE UNLOGGED TABLE cache (id serial PRIMARY KEY)", "ok"],
+        1000: [insert, "ok"],
+        1500: ["db BEGIN; SELECT FROM cache; PREPARE TRANSACTION 'reader'", expect.anything()],
+        4000: ["db SELECT 1", expect.anything()],
+        9000: [insert, "ok"],
       },
       "crash:db@2s+500",
     )
