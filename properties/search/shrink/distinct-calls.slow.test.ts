@@ -97,7 +97,31 @@ it.each([
   { min: 100, max: 1000, expected: [100, 101, 102] },
   { min: -1000, max: -5, expected: [-7, -6, -5] },
   { min: 0, max: 1, expected: [0, 0.1, 1] },
+  { min: 0, max: 0.05, expected: [0, 0.01, 0.02] },
 ])("gives a double from $min to $max the values $expected", ({ min, max, expected }) => {
   const values = [0.123, 0.456, 0.789].map((share) => min + share * (max - min))
   expect(shrunkNumbers(values, fc.double({ min, max, noNaN: true }))).toEqual(expected)
+})
+
+it("gives different values to the calls that a variation has added", () => {
+  const Register = RpcGroup.make(Rpc.make("write", { payload: { value: Schema.Int } }))
+  const rule = always("There are at most 4 writes and pauses.", ({ on, check }) => {
+    let count = 0
+    const add = () => check(++count < 5, "there are too many")
+    on(Events.calls(Register), add)
+    on(Events.faults, ({ kind }) => kind === "pause" && add())
+  })
+  const system = defineSystem({
+    name: "register",
+    description: "A server accepts numbers.",
+    nodes: { n: serve(Register, { write: () => Effect.void }) },
+    calls: Register,
+    client: client(Register, "n"),
+    invariants: { rule },
+  })
+  const calls = [500, 700].map((value, nth) => ({ at: 100 * nth, client: 1, call: { _tag: "write", value } as const }))
+  const faults = "pause:n@200+50,pause:n@400+50,pause:n@600+50"
+  const scenario = defineScenario({ system, script: { calls, faults, calmAt: 1500, until: 2500 } })
+  const { operations } = shrink(scenario, scenario.script(2), "rule").input
+  expect(new Set(operations.map(({ call }) => Object(call).value)).size).toBe(5)
 })

@@ -33,21 +33,25 @@ const simplest = (arbitrary: fc.Arbitrary<unknown>, value: unknown, isAllowed: (
   return value
 }
 
-/** Round numbers near a number: whole ones upwards and then downwards, and then tenths, for a range as narrow as 0 to 1. */
-const roundNumbersNear = (number: number): readonly number[] => {
+/** Whole numbers, and tenths and hundredths for a narrow range. */
+const scales = [1, 10, 100]
+
+/** The multiples of `1 / scale` near a number, first upwards and then downwards. */
+const roundNumbersNear = (number: number, scale: number): readonly number[] => {
   const upwards = Array.from({ length: maxOperations + 1 }, (_, nth) => nth)
   const offsets = [...upwards, ...upwards.slice(1).map((offset) => -offset)]
-  return [1, 10].flatMap((scale) => offsets.map((offset) => (Math.round(number * scale) + offset) / scale))
+  return offsets.map((offset) => (Math.round(number * scale) + offset) / scale)
 }
 
 /** The copies of a value in which one fraction or -0, at any depth, is replaced by a round number. */
-const withOneRoundNumber = (value: unknown): readonly unknown[] => {
-  if (typeof value === "number") return Number.isInteger(value) && !Object.is(value, -0) ? [] : roundNumbersNear(value)
+const withOneRoundNumber = (value: unknown, scale: number): readonly unknown[] => {
+  if (typeof value === "number")
+    return Number.isInteger(value) && !Object.is(value, -0) ? [] : roundNumbersNear(value, scale)
   if (Array.isArray(value))
-    return value.flatMap((item, nth) => withOneRoundNumber(item).map((each) => value.with(nth, each)))
+    return value.flatMap((item, nth) => withOneRoundNumber(item, scale).map((each) => value.with(nth, each)))
   if (!Predicate.isObject(value)) return []
   return Object.keys(value).flatMap((name) =>
-    withOneRoundNumber(value[name]).map((field) => ({ ...value, [name]: field })),
+    withOneRoundNumber(value[name], scale).map((field) => ({ ...value, [name]: field })),
   )
 }
 
@@ -63,9 +67,9 @@ const alternativesTo = (reduction: Reduction, call: Call, originals: readonly Ca
     .flatMap((original) => withOneFieldOf(call, original))
     .filter(isAlternative)
     .map((each) => simplest(arbitrary, each, isAlternative))
-    // The simplest double that differs from 0 is 5e-324 or -0, where a reader expects 1.
-    .map((each) => (withOneRoundNumber(each).find(isAlternative) ?? each) as Call)
-  return [...new Map(alternatives.map((each) => [JSON.stringify(each), each])).values()]
+    // The simplest double that differs from 0 is 5e-324 or -0, where a reader expects 1. The violation may need a smaller number.
+    .flatMap((each) => [...scales.flatMap((scale) => withOneRoundNumber(each, scale).find(isAlternative) ?? []), each])
+  return [...new Map(alternatives.map((each) => [JSON.stringify(each), each as Call])).values()]
 }
 
 /** Changes each call that equals an earlier one, if the violation and its reason remain. `original` is the input before shrinking. */
@@ -77,9 +81,9 @@ export const distinguishCalls = (reduction: Reduction, original: Input): void =>
     const { operations } = reduction.smallest
     const twin = operations.slice(0, nth).find(({ call }) => deepEqual(call, operation.call))
     if (twin === undefined) continue
-    const originals = original.operations
-      .filter(({ id }) => id === operation.id || id === twin.id)
-      .map(({ call }) => call)
+    const own = original.operations.filter(({ id }) => id === operation.id || id === twin.id)
+    // Calls that a variation has added have no originals of their own.
+    const originals = (own.length > 0 ? own : original.operations.slice(0, maxOperations)).map(({ call }) => call)
     for (const call of alternativesTo(reduction, operation.call, originals)) {
       const changed = { ...reduction.smallest, operations: operations.with(nth, { ...operation, call }) }
       if (reduction.isStopped || reduction.restartFrom(changed)) break
