@@ -67,3 +67,8 @@ it.for(["n1", "n2"])("draws a fault of %s in the lane of that node", (node) => {
   const lane = lines.find((line) => /n1 +n2/.test(line))?.indexOf(node) ?? expect.unreachable()
   expect(Math.abs(row.indexOf("isolate") - lane), lines.join("\n")).toBeLessThan(10)
 })
+
+it("also does that for a kind of fault that can have several nodes", () => {
+  const lines = viewLines(cardOf(resultOf(99, "upgrade:n2@250+3s"))?.problem.views ?? [], 76, false)
+  expect(lines.join("\n")).toMatch(/│ +▲ rolling restart n2/)
+})

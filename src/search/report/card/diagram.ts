@@ -61,7 +61,7 @@ const actorsOf = (run: Traced, lanes: SideRows["lanes"]): Actors => {
 /** The lane of a fault's node, if it has only one, and the diagram shows that node. */
 const laneOfFault = ({ kind, target }: Pick<Fault, "kind" | "target">, actors: Actors): number | undefined => {
   const lane = actors.findIndex(({ name }) => name === target)
-  return faultShape(kind).targetKind === "node" && lane >= 0 ? lane : undefined
+  return ["node", "nodes"].includes(faultShape(kind).targetKind) && lane >= 0 ? lane : undefined
 }
 
 const sequenceRowOf = (run: Traced, row: CardRow, actors: Actors): SequenceRow => {
