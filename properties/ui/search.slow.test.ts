@@ -136,6 +136,11 @@ describe("the caption of a step", () => {
     expect(describeStep(register, before, { ...before, ...change })).toBe(caption)
   })
 
+  it("omits a call that a variation has replaced by an equal one", () => {
+    const operations = before.operations.map((each, nth) => (nth === 0 ? { ...each, id: "new" } : each))
+    expect(describeStep(register, before, { ...before, operations, faults: [] })).toBe("Without these 2 faults")
+  })
+
   it("names a call that refers to an earlier response by its request", () => {
     const refund = { id: "r", client: "c1", at: 0, call: { _tag: "refund", "~earlier": [0] } }
     expect(describeStep(register, { ...before, operations: [...before.operations, refund] }, before)).toBe(

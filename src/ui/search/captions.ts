@@ -45,6 +45,13 @@ export const missingIn = <A extends { readonly id: string }>(other: readonly A[]
 const mention = <A>(items: readonly A[], noun: string, describe: (item: A) => string): readonly string[] =>
   items.length > 1 ? [`${items.length} ${noun}s`] : items.map((item) => `“${describe(item)}”`)
 
+/** Omits an item that was replaced by one with the same name, if the step has also removed something else. */
+const withoutLookalikes = (removed: readonly string[], added: readonly string[]) => {
+  const isReplaced = (text: string) => text.startsWith("“") && removed.includes(text) && added.includes(text)
+  const rest = (texts: readonly string[]) => texts.filter((text) => !isReplaced(text))
+  return rest(removed).length > 0 ? ([rest(removed), rest(added)] as const) : ([removed, added] as const)
+}
+
 /** What a step has changed, as a phrase such as `Without “crash n1”`. Of several changes, it names the most important ones. */
 export const describeStep = (scenario: Scenario, before: Input, after: Input): string => {
   const call = (operation: Operation) => formatCall(scenario, after, operation)
@@ -54,7 +61,7 @@ export const describeStep = (scenario: Scenario, before: Input, after: Input): s
     ...faults(missingIn(allFaultsOf(scenario, to), allFaultsOf(scenario, from))),
     ...mention(missingIn(to.operations, from.operations), "call", (each) => formatCall(scenario, from, each)),
   ]
-  const [removed, added] = [difference(before, after), difference(after, before)]
+  const [removed, added] = withoutLookalikes(difference(before, after), difference(after, before))
   const resized = Object.entries(after.size).flatMap(([name, n]) => (before.size[name] === n ? [] : `${name}=${n}`))
   if (resized.length > 0) return `With ${listed(resized)}`
   if (added.length > 0) return `With ${listed(added)}${removed.length > 0 ? ` instead of ${listed(removed)}` : ""}`
