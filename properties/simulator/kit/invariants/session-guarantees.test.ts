@@ -1,7 +1,7 @@
 /** A session guarantee never skips a read that finds nothing, if that read had to reflect a version. */
 import { Effect, Schema } from "effect"
 import { Rpc, RpcGroup } from "effect/rpc"
-import { defineSystem, Events, Invariant } from "snowglobe"
+import { defineSystem, Events, Invariant, Refused, Unknown } from "snowglobe"
 import { describe, expect, it } from "vitest"
 import { runScript } from "../helpers.ts"
 
@@ -38,7 +38,7 @@ describe.each([
 ] as const)("%s", (_, rule, first) => {
   it("refuses a read without a version that follows a version", () =>
     expect(() => verdictOf(rule, [first, 1], ["read", null], ["read", 1])).toThrow(
-      "c1 reads k after version 1, but the read version is undefined; use 0 for a missing key",
+      "c1 reads k after version 1, but the read version is undefined; use 0 for a missing key, or the version of its deletion, or omit the field read to skip the access",
     ))
 
   it("accepts one that precedes all versions, and a write without an effect", () =>
@@ -61,3 +61,38 @@ it("monotonicReads accepts a stream in which a write is a read without a version
   )
   expect(verdictOf(rule, ["read", 1], ["write", 2], ["read", 2])).toBe("holds")
 })
+
+it.each([new Refused({ reason: "busy" }), new Unknown({ reason: "lost" })])(
+  "a read that fails with $_tag is skipped",
+  (error) => {
+    const Api = RpcGroup.make(
+      Rpc.make("write"),
+      Rpc.make("read", { payload: { fails: Schema.Boolean }, error: Schema.Union([Refused, Unknown]) }),
+    )
+    const returned = Events.returns(Api).map(({ call, outcome }) => {
+      const version = outcome._tag === "ok" ? 1 : undefined
+      return call._tag === "read" ? { key: "k", read: version } : { key: "k", wrote: version }
+    })
+    const system = defineSystem({
+      name: "rows",
+      description: "Some reads fail.",
+      nodes: { server: Effect.void },
+      calls: Api,
+      client: { write: () => Effect.void, read: ({ fails }) => (fails ? Effect.fail(error) : Effect.void) },
+      invariants: {
+        own: Invariant.readYourWrites(returned),
+        monotonic: Invariant.monotonicReads(returned),
+        fresh: Invariant.boundedStaleness(Api, returned, () => 0),
+      },
+    })
+    const { invariants } = runScript(system, {
+      calls: [
+        [200, { _tag: "write" }],
+        [300, { _tag: "read", fails: false }],
+        [400, { _tag: "read", fails: true }],
+        [500, { _tag: "read", fails: false }],
+      ],
+    })
+    expect(invariants.map(({ verdict }) => verdict)).toEqual(["holds", "holds", "holds"])
+  },
+)
