@@ -18,8 +18,7 @@ export class Cause {
   readonly key: number
   /** The index of the trace entry that started this cause, or -1. */
   readonly parent: number
-  /** The id of the client operation that led to this cause, across any number of messages. It is empty if there is none. */
-  readonly operation: string
+  readonly #operation: string | (() => string)
   /** The original cause from which this one was forked, or itself. */
   readonly root: Cause
   /** How often a fiber with this cause has woken from a sleep. Each wake-up starts a new *round* with its own random stream. */
@@ -37,16 +36,26 @@ export class Cause {
   #onLink = 0
   #otherLinks: number[] | undefined = undefined
 
-  constructor(key: number, parent: number, operation = "", whole?: Cause) {
+  constructor(key: number, parent: number, operation: string | (() => string) = "", whole?: Cause) {
     this.key = key
     this.parent = parent
-    this.operation = operation
+    this.#operation = operation
     this.root = whole ?? this
+  }
+
+  /** The id of the client operation that led to this cause, across any number of messages. It is empty if there is none. */
+  get operation(): string {
+    return typeof this.#operation === "string" ? this.#operation : this.#operation()
+  }
+
+  /** Creates a root cause with the same origin and another random stream. */
+  withKey(key: number): Cause {
+    return new Cause(key, this.parent, this.#operation)
   }
 
   /** Creates the cause of a new fiber. Its key derives from the forking cause and that cause's position in its stream. */
   fork(forkedBy: Cause): Cause {
-    return new Cause(hashPair(this.key ^ RandomStream.fiber, forkedBy.next()), this.parent, this.operation, this.root)
+    return new Cause(hashPair(this.key ^ RandomStream.fiber, forkedBy.next()), this.parent, this.#operation, this.root)
   }
 
   /** The key of the next random draw. */
@@ -93,12 +102,12 @@ export class Cause {
   }
 }
 
-/** Continues the random stream of another cause, but belongs to no operation, and counts its own pending requests. */
+/** Continues the random stream of another cause, but has its operation only while `isAwaited`, and counts its own pending requests. */
 class BackgroundCause extends Cause {
   readonly #stream: Cause
 
-  constructor(stream: Cause) {
-    super(stream.key, stream.parent)
+  constructor(stream: Cause, isAwaited: () => boolean) {
+    super(stream.key, stream.parent, () => (isAwaited() ? stream.operation : ""))
     this.#stream = stream
   }
 
@@ -140,13 +149,16 @@ export const withCause: (cause: Cause) => <A, E, R>(self: Effect.Effect<A, E, R>
 export const withOwnRandom = <A, E, R>(name: string, self: Effect.Effect<A, E, R>): Effect.Effect<A, E, R> =>
   Effect.withFiber((fiber) => {
     const cause = causeOf(fiber)
-    return Effect.provideService(
-      self,
-      CurrentCause,
-      new Cause(hashPair(cause.key, hashText(name)), cause.parent, cause.operation),
-    )
+    return Effect.provideService(self, CurrentCause, cause.withKey(hashPair(cause.key, hashText(name))))
   })
 
-/** Runs an effect as background work: its requests have no operation's id, and do not count among an operation's pending requests. Its draws stay the same. */
-export const withoutOperation = <A, E, R>(self: Effect.Effect<A, E, R>): Effect.Effect<A, E, R> =>
-  Effect.withFiber((fiber) => Effect.provideService(self, CurrentCause, new BackgroundCause(causeOf(fiber))))
+/**
+ * Runs an effect whose fibers may outlive the operation's wait for it. Their requests have the operation's id only while `isAwaited`,
+ * and never count among its pending requests. The draws stay the same.
+ */
+export const asBackgroundWork =
+  (isAwaited: () => boolean) =>
+  <A, E, R>(self: Effect.Effect<A, E, R>): Effect.Effect<A, E, R> =>
+    Effect.withFiber((fiber) =>
+      Effect.provideService(self, CurrentCause, new BackgroundCause(causeOf(fiber), isAwaited)),
+    )

@@ -6,7 +6,7 @@ import * as Effect from "effect/Effect"
 import * as Schedule from "effect/Schedule"
 import * as Scope from "effect/Scope"
 import { type Outcome, ok, refused, unknown } from "#simulator/consistency"
-import { CurrentCause, withoutOperation } from "#simulator/world"
+import { asBackgroundWork, CurrentCause } from "#simulator/world"
 import { formatReason } from "../display/labels.ts"
 import type { RpcCodecs } from "../rpc/codecs.ts"
 import { expectEffect, handlerOf } from "./errors.ts"
@@ -17,8 +17,8 @@ export type AnyHandlers = Readonly<Record<string, Handler>>
 
 export interface ClientSession {
   readonly wires: ReadonlyMap<string, RpcCodecs>
-  /** Builds the handlers. It runs at the first call, but neither it nor the fibers that it forks are part of that call. */
-  readonly build: Effect.Effect<AnyHandlers, never, NodeServices>
+  /** Builds the handlers. It runs at the first call, and its requests have that call's id. The fibers that outlive it lose the id. */
+  readonly build: () => Effect.Effect<AnyHandlers, never, NodeServices>
   built: AnyHandlers | undefined
 }
 
@@ -33,20 +33,25 @@ export const sessionOf = (
     const made = program()
     return Effect.isEffect(made) ? made : Effect.succeed(made)
   })
+  const scope = Scope.makeUnsafe()
   const session: ClientSession = {
     wires,
     built: undefined,
-    build: build.pipe(
-      Effect.provideService(Scope.Scope, Scope.makeUnsafe()),
-      Effect.retry(retrySchedule),
-      Effect.orDie,
-      withoutOperation,
-      Effect.tap((built) =>
-        Effect.sync(() => {
-          session.built = built
-        }),
-      ),
-    ),
+    build: () => {
+      let isBuilding = true
+      return build.pipe(
+        Effect.provideService(Scope.Scope, scope),
+        Effect.retry(retrySchedule),
+        Effect.orDie,
+        asBackgroundWork(() => isBuilding),
+        Effect.tap((built) =>
+          Effect.sync(() => {
+            isBuilding = false
+            session.built = built
+          }),
+        ),
+      )
+    },
   }
   return session
 }
@@ -77,7 +82,7 @@ export const perform = (
   const execute = (built: AnyHandlers) => expectEffect(handlerOf(built, tag)(wires.payload.in(payload), id), tag)
   return Effect.matchEffect(
     Effect.suspend(() =>
-      session.built === undefined ? Effect.flatMap(session.build, execute) : execute(session.built),
+      session.built === undefined ? Effect.flatMap(session.build(), execute) : execute(session.built),
     ),
     {
       onSuccess: (answer) => Effect.succeed(ok(wires.success.out(answer))),
