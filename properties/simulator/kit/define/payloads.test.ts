@@ -1,8 +1,8 @@
-/** The payload of a call works in a search, or the definition is refused. */
+/** The payload of a call works in a search, or is refused: at the definition if no value fits a call, and otherwise when it is generated. */
 import { Effect, Schema } from "effect"
 import { Rpc, RpcGroup } from "effect/rpc"
 import * as fc from "fast-check"
-import { client, defineScenario, defineSystem, Events, Invariant, serve } from "snowglobe"
+import { client, defineScenario, defineSystem, Events, Invariant, serve, simulate } from "snowglobe"
 import { expect, it } from "vitest"
 import { runValid } from "../../../support/run-valid.ts"
 
@@ -27,18 +27,35 @@ class Send extends Schema.TaggedClass<Send>()("send", fields) {}
 it.each([
   ["a string", Schema.String],
   ["an array", Schema.Array(Schema.Int)],
-  ["a struct or null", Schema.NullOr(Schema.Struct(fields))],
   ["a tagged struct", Schema.TaggedStruct("Deposit", fields)],
   ["an Option", Schema.Option(Schema.Int)],
 ])("%s is refused", (_, payload) =>
   expect(() => systemWith(payload)).toThrow(/^payloads: the payload of calls.send must be a struct without a _tag; /),
 )
 
+it.for<readonly [string, Schema.Top]>([
+  ["a struct or null", Schema.NullOr(Schema.Struct(fields))],
+  ["a struct or undefined", Schema.UndefinedOr(Schema.Struct(fields))],
+  ["a struct or void", Schema.Union([Schema.Struct(fields), Schema.Void])],
+  ["a struct whose tag is not encoded", Schema.Struct({ _tag: Schema.tagDefaultOmit("Deposit"), ...fields })],
+])("%s works in a script, and is refused when it is generated", ([, payload]) => {
+  const { system } = systemWith(payload)
+  const call = { _tag: "send", cents: 1 } as const
+  expect(simulate(system, { calls: [{ at: 100, client: 1, call }] }).calls.succeeded).toBe(1)
+  const scenario = defineScenario({ system })
+  expect(() => [1, 2, 3].map((seed) => scenario.script(seed))).toThrow(
+    /^payloads: the payload of calls.send must be a struct without a _tag; /,
+  )
+})
+
 const arbitraries = { send: () => fc.record({ cents: fc.nat() }) }
 
 it.for<readonly [string, Schema.Top, object?]>([
   ["a class", Deposit],
   ["JSON", Schema.Json],
+  ["annotated JSON", Schema.Json.annotate({ description: "Any value." })],
+  ["any object", Schema.ObjectKeyword],
+  ["a struct with an optional tag", Schema.Struct({ _tag: Schema.optionalKey(Schema.Literal("send")), ...fields })],
   ["an unknown value", Schema.Unknown],
   ["a record", Schema.Record(Schema.String, Schema.Int)],
   ["a union of structs", Schema.Union([Schema.Struct(fields), Schema.Struct({ name: Schema.String })])],
