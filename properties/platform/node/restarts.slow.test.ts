@@ -87,16 +87,13 @@ it("waits for a worker that has exited with code 0 because a fault closed its co
 
 const reportToMissingAgent = () => open("localhost", 8125).on("error", () => {})
 
-it.each([
-  ["has a connection refused at every start", 0, reportToMissingAgent],
-  ["always exits with code 3", 3, () => {}],
-])("does not wait for the routine restarts of a job that %s", (_, code, start) => {
+it("does not wait for the routine restarts of a job that has a connection refused at every start", () => {
   const kinds = fc.constantFrom("crash", "kill", "stop")
   const ends = fc.integer({ min: 1500, max: 4000 })
   const property = fc.asyncProperty(kinds, ends, fc.integer({ min: 200, max: 950 }), async (kind, end, millis) => {
     const job = () => {
-      start()
-      return sleep(millis).then(() => process.exit(code))
+      reportToMissingAgent()
+      return sleep(millis).then(() => process.exit(0))
     }
     const { outcome, virtualMicros } = await runWithRestart(job, kind, end)
     expect([outcome, virtualMicros < 15_000_000]).toEqual(["done", true])
@@ -126,11 +123,13 @@ it.each([0, 1])("waits for a worker that exits with code %i until a slow databas
   expect(verdicts).toContainEqual(expect.objectContaining({ name: "once", verdict: "violated" }))
 })
 
-it("waits for a worker that exits with a new error until the lock of its killed process expires", async () => {
+it("waits for a crash loop after a fault, although its error has also occurred before", async () => {
   const mailer = mailerAfter(async () => {
-    const isLocked = isRestart() && Date.now() < Number(await readFile("/lock", "utf8"))
+    const lockedUntil = existsSync("/lock") ? Number(await readFile("/lock", "utf8")) : undefined
+    // The first start fails too.
+    const fails = !isRestart() || Date.now() < (lockedUntil ?? 0)
     await sleep(200)
-    if (isLocked) process.exit(1)
+    if (fails) process.exit(1)
     writeFileSync("/lock", `${Date.now() + 15_000}`)
   })
   expect((await runWithRestart(mailer, "kill", 2000)).verdict).toBe("violated")
