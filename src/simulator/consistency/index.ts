@@ -23,7 +23,7 @@ export type {
   ViolationDetails,
 } from "./invariant.ts"
 export { checkLinearizable, type LinearizabilityResult } from "./linearizable/check.ts"
-export { fieldChecker } from "./linearizable/fields.ts"
+export { FieldChecker } from "./linearizable/fields.ts"
 export { illegal, type Model, type ModelValue } from "./linearizable/model.ts"
 export { keyValue } from "./linearizable/models/key-value.ts"
 export { listAppend } from "./linearizable/models/list-append.ts"

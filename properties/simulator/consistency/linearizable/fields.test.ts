@@ -1,4 +1,4 @@
-/** A built-in model refuses a call that lacks one of its fields, instead of accusing the system. */
+/** A built-in model refuses a call that lacks one of its fields, but only instead of accusing the system. */
 import { expect, it } from "vitest"
 import {
   casRegister,
@@ -58,9 +58,15 @@ it.each([
     ],
     "dequeue { value } has no key",
   ],
-])("refuses the calls %#", (model, calls, message) => expect(() => check(model, calls)).toThrow(message))
+])("refuses the calls %#", (model, calls, message) => {
+  const read = { _tag: model.calls?.find((tag) => ["read", "get", "dequeue"].includes(tag)), key: "unused" }
+  expect(() => check(model, [...calls, read], "never written")).toThrow(message)
+})
 
 it.each([
+  ["a put with another field and no key", keyValue(), [{ ...put, requestId: 1 }, { _tag: "get" }]],
+  ["a default key", keyValue(), [put, { ...put, key: "a", value: "w" }, { _tag: "get" }]],
+  ["a write that clears a register", register(), [{ _tag: "write" }, write, { _tag: "read" }]],
   ["a store with one string", keyValue(), [put, { _tag: "get", value: null }]],
   ["a read with an input that is no key", register(), [write, { _tag: "read", value: 2 }]],
   ["a key that only some calls have", register(), [write, { ...write, key: "a" }, { _tag: "read", replica: 2 }]],

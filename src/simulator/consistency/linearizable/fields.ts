@@ -1,6 +1,6 @@
-/** Refuses a call that lacks a field of its built-in model. The model would read `undefined` there, and accuse a correct system. */
+/** Notices a call that lacks a field of its built-in model. The model reads `undefined` there, and may then accuse a correct system. */
 import { DefinitionError } from "#simulator/kernel"
-import { keyOf, type Model } from "./model.ts"
+import type { Model } from "./model.ts"
 
 /**
  * Declares the fields that each call needs. A copy of the model needs none if it has its own `step` or `keyOf`, which may read others,
@@ -23,35 +23,44 @@ const formatCall = (tag: string, fields: readonly string[]): string =>
   fields.length === 0 ? `${tag} {}` : `${tag} { ${fields.join(", ")} }`
 
 /**
- * Returns a function that checks each call of one history. The calls without a key share one object, which is right for a system that
- * has only one. Such a call is refused only if there is a sign that it means another object.
+ * Looks for a missing field in the calls of one history. The calls without a key share one object, which is right for a system that
+ * has only one. Such a call raises a doubt only if there is a sign that it means another object.
  */
-export const fieldChecker = (model: Model): ((input: unknown) => void) => {
-  let hasKeys = false
-  /** A call that is refused once another one has a key. */
-  let doubtful: Call | undefined
-  const refuse = ({ _tag, ...given }: Call, name: string): never => {
-    const found = Object.keys(given).filter((each) => given[each] !== undefined)
-    const needed = [...new Set([name, ...(model.fieldsOf?.(_tag) ?? [])])]
-    throw new DefinitionError(
-      `the call ${formatCall(_tag, found)} has no ${name}, which the ${model.name} needs; translate it to ${formatCall(_tag, needed)}`,
-    )
+export class FieldChecker {
+  readonly #model: Model
+  #hasKeys = false
+  /** A call that raises a doubt once another one has a key. */
+  #keyless: Call | undefined
+  #doubt: { readonly call: Call; readonly missing: string } | undefined
+
+  constructor(model: Model) {
+    this.#model = model
   }
-  return (input) => {
+
+  see(input: unknown): void {
     const call: Call = Object(input)
-    const fields = model.fieldsOf?.(call._tag)
+    const fields = this.#model.fieldsOf?.(call._tag)
     if (fields === undefined) return
-    // A field of the wrong type is the more telling mistake.
-    keyOf(call as object)
     const missing = fields.find((name) => name !== "key" && call[name] === undefined)
-    if (missing !== undefined) refuse(call, missing)
-    if (call.key !== undefined) hasKeys = true
+    if (missing !== undefined) this.#doubt ??= { call, missing }
+    if (call.key !== undefined) this.#hasKeys = true
     else {
       const unread = Object.keys(call).filter((name) => name !== "_tag" && !fields.includes(name) && call[name] != null)
-      if (fields.includes("key") && unread.length > 0) refuse(call, "key")
+      if (fields.includes("key") && unread.length > 0) this.#doubt ??= { call, missing: "key" }
       // The plain input of a Node system's call becomes its `value`, even if it is a key.
-      if (fields.includes("key") || unread.includes("value")) doubtful ??= call
+      if (fields.includes("key") || unread.includes("value")) this.#keyless ??= call
     }
-    if (hasKeys && doubtful !== undefined) refuse(doubtful, "key")
+    if (this.#hasKeys && this.#keyless !== undefined) this.#doubt ??= { call: this.#keyless, missing: "key" }
+  }
+
+  /** Throws if a call lacks a field. Call it only for a history that does not pass, because the field may have been omitted on purpose. */
+  expectComplete(): void {
+    if (this.#doubt === undefined) return
+    const { call, missing } = this.#doubt
+    const found = Object.keys(call).filter((name) => name !== "_tag" && call[name] !== undefined)
+    const needed = [...new Set([missing, ...(this.#model.fieldsOf?.(call._tag) ?? [])])]
+    throw new DefinitionError(
+      `the call ${formatCall(call._tag, found)} has no ${missing}, which the ${this.#model.name} needs; translate it to ${formatCall(call._tag, needed)}`,
+    )
   }
 }
