@@ -1,7 +1,7 @@
 /** Files, tables and requests that share a name stay apart, and a declaration that is only repeated still matches. */
 import { Effect, Schema } from "effect"
 import { Rpc, RpcGroup } from "effect/rpc"
-import { client, defineScenario, defineSystem, Events, Storage, serve } from "snowglobe"
+import { always, client, defineScenario, defineSystem, Events, Refused, Storage, serve, simulate } from "snowglobe"
 import { describe, expect, it } from "vitest"
 import { type NodeServices, notify, requests, responses } from "#simulator/kit"
 import { run } from "#simulator/run"
@@ -63,9 +63,28 @@ describe.each(Object.entries({ ...files, memory }))("the stream of a %s", (_, de
 })
 
 describe.each(Object.entries(files))("the stream of a %s", (_, declare) => {
-  it("omits values of another Schema, although no node opens its file", () => {
-    const eventsOf = runNodes({ shop: declare(Schema.String).write("order") })
-    expect([Schema.Int, Schema.Date].flatMap((schema) => eventsOf(declare(schema).values))).toEqual([])
+  it("omits values of another Schema if no node opens its file, and the files with its path differ", () => {
+    const shop = Effect.delay(declare(Schema.String).write("order"), 10)
+    const eventsOf = runNodes({ shop, bank: declare(Schema.Int).write(2) })
+    expect([Schema.Int, Schema.Date].map((schema) => eventsOf(declare(schema).values))).toEqual([["bank 2"], []])
+  })
+
+  it("has the values that do not fit its Schema if the files with its path are alike", () => {
+    const write = (value: number) => declare(Schema.Union([Schema.Int, Schema.String])).write(`${value} cents`)
+    expect(runNodes({ n1: write(1), n2: write(2) })(declare(Schema.Int).values)).toEqual(["n1 1 cents", "n2 2 cents"])
+  })
+
+  it("warns if it ignores a file with its path and its Schema", () => {
+    const own = declare(Schema.Struct({ cents: Schema.Int }))
+    const warningsWith = (other: typeof own) => {
+      const nodes = { primary: own.write({ cents: 1 }), backup: Effect.delay(other.write({ cents: 2 }), 10) }
+      const rule = always("It stores.", ({ on, check }) => on(own.values, () => check(true)))
+      const system = defineSystem({ name: "names", description: "A test.", nodes, invariants: { rule } })
+      return simulate(system, { calls: [] }).warnings
+    }
+    const twin = declare(Schema.Struct({ cents: Schema.Int }))
+    expect(warningsWith(twin)).toEqual([expect.stringContaining("Events.stored ignores /state on backup,")])
+    expect([own, declare(Schema.Struct({ cents: Schema.Finite }))].flatMap(warningsWith)).toEqual([])
   })
 
   it("follows its file when the node opens it again with another declaration", () => {
@@ -105,6 +124,18 @@ describe.each([{}, { check: true }])("a request, with the options %j,", (options
     const eventsOf = runNodes({ gateway: returning(Gateway, 10), store: returning(Store, 20), user }, options)
     const streams = [sent(Store), received(Store), returned(Store), received(Store.merge(RpcGroup.make()))]
     expect(streams.map(eventsOf)).toEqual([["user 2"], ["store 2"], ["store 20"], ["store 2"]])
+  })
+
+  it("is in the streams of the request from which it is derived, but not of one that only shares its payload", () => {
+    const payload = Schema.Struct({ value: Schema.Int })
+    const make = () => Rpc.make("put", { payload, success: Schema.Int })
+    const original = make()
+    const requests = [original, original.setError(Refused), make()]
+    const groups = requests.map((each) => RpcGroup.make(each) as unknown as Group)
+    const servers = Object.fromEntries(groups.map((group, nth) => [`n${nth}`, returning(group, 0)]))
+    const user = Effect.all(groups.map((group, nth) => put(group, `n${nth}`, nth)))
+    const eventsOf = runNodes({ ...servers, user }, options)
+    expect(groups.map(sent).map(eventsOf)).toEqual([["user 0", "user 1"], ["user 0", "user 1"], ["user 2"]])
   })
 
   it("reaches the handler of its own group on a node that serves both", () => {

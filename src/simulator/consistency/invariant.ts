@@ -121,6 +121,8 @@ export interface CheckerContext {
   readonly now: () => number
   /** The id of the operation that caused the current event, or "" if there is none. */
   readonly operation: () => string
+  /** Adds a warning to the run's result, once for each `key`. @internal */
+  readonly warn?: (key: string, sentence: string) => void
 }
 
 export interface Invariant {

@@ -4,7 +4,23 @@
  * A trace has only the name. So a run notes which nodes use each declaration, by opening it or by serving it, and a request or a state
  * fact carries its origin in a hidden field. The digest and the reports do not see that field.
  */
+import * as Rpc from "effect/rpc/Rpc"
 import type { Network } from "#simulator/world"
+
+/** The requests that stem from one `Rpc.make`, by the empty set of middleware that it has created, and that each of them inherits. */
+const families = new WeakMap<object, Rpc.AnyWithProps[]>()
+
+/** One object for a request and all that are derived from it with the same name and payload, as by `setError` or `annotate`. */
+const identityOf = (declaration: object): object => {
+  if (!Rpc.isRpc(declaration)) return declaration
+  const request = declaration as unknown as Rpc.AnyWithProps
+  const family = families.get(request.middlewares) ?? []
+  const known = family.find(
+    ({ _tag, payloadSchema }) => _tag === request._tag && payloadSchema === request.payloadSchema,
+  )
+  if (known === undefined) families.set(request.middlewares, [...family, request])
+  return known ?? request
+}
 
 /** The nodes that use each declaration in a run. Uses are numbered, so that a trace reads the same during its run and after it. */
 class Uses {
@@ -12,15 +28,21 @@ class Uses {
   readonly #numbers = new Map<object, Map<string, number>>()
 
   add(declaration: object, node: string): void {
-    const byNode = this.#numbers.get(declaration) ?? new Map<string, number>()
-    if (!byNode.has(node)) this.#numbers.set(declaration, byNode.set(node, this.count++))
+    const identity = identityOf(declaration)
+    const byNode = this.#numbers.get(identity) ?? new Map<string, number>()
+    if (!byNode.has(node)) this.#numbers.set(identity, byNode.set(node, this.count++))
   }
 
   /** Whether the first `count` uses have one of a declaration, by this node or by default by any. */
   has(count: number, declaration: object, node?: string): boolean {
-    const byNode = this.#numbers.get(declaration)
+    const byNode = this.#numbers.get(identityOf(declaration))
     const number = node === undefined ? byNode?.values().next().value : byNode?.get(node)
     return number !== undefined && number < count
+  }
+
+  /** The declarations of the first `count` uses, by this node or by default by any. */
+  declarations(count: number, node?: string): readonly object[] {
+    return [...this.#numbers.keys()].filter((each) => this.has(count, each, node))
   }
 }
 
@@ -57,6 +79,12 @@ export const withOrigin = <A extends object>(host: Host, value: A, declaration?:
 /** The declaration with which a request was sent. */
 export const declarationOf = (request: unknown): object | undefined => originOf(request)?.declaration
 
+/** The declarations that were in use when a request or a fact was made, by this node or by default by any. */
+export const declarationsAt = (value: unknown, node?: string): readonly object[] => {
+  const origin = originOf(value)
+  return origin === undefined ? [] : origin.uses.declarations(origin.count, node)
+}
+
 /** A `structuredClone` that keeps the origin. */
 export const cloneMessage = (message: unknown): unknown => {
   const [copy, origin] = [structuredClone(message), originOf(message)]
@@ -71,6 +99,7 @@ export const belongsTo = (value: unknown, declaration: object, node: string): bo
   const origin = originOf(value)
   if (origin === undefined || origin.declaration === declaration) return true
   const { declaration: other, uses, count } = origin
+  if (other !== undefined && identityOf(other) === identityOf(declaration)) return true
   if (uses.has(count, declaration, node)) return other === undefined || !uses.has(count, other, node)
   const areBothUsed = uses.has(count, declaration) && (other === undefined || uses.has(count, other))
   return areBothUsed ? false : undefined

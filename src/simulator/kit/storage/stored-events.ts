@@ -5,26 +5,51 @@
 
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
+import * as Equal from "effect/Equal"
 import type * as FileSystem from "effect/FileSystem"
 import type * as Schema from "effect/Schema"
 import * as Scope from "effect/Scope"
 import { Is, Kind, Network } from "#simulator/world"
 import { DefinitionError } from "../define/errors.ts"
 import { isStateFact, nameOf } from "../display/node-state.ts"
-import { type Events, events } from "../invariants/event-streams.ts"
+import { type Events, events, type TraceCursor } from "../invariants/event-streams.ts"
 import { type WireCodec, wireCodecOf } from "../rpc/codecs.ts"
-import { belongsTo, noteUse } from "../shared-names.ts"
+import { belongsTo, declarationsAt, noteUse } from "../shared-names.ts"
 
 /** An Effect that opens a node's file. It also identifies the file to `stored`. */
 export interface Storage<Opened, Key, Value> extends Effect.Effect<Opened, never, FileSystem.FileSystem | Scope.Scope> {
   /** @internal */
   readonly file: {
     readonly path: string
+    readonly schema: Schema.Top
     readonly wire: WireCodec
     /** Phantom fields: they exist only to carry the types. */
     readonly key?: Key
     readonly value?: Value
   }
+}
+
+type DeclaredFile = Storage<unknown, unknown, unknown>["file"]
+
+const haveSameSchema = (a: DeclaredFile, b: DeclaredFile): boolean => Equal.equals(a.schema.ast, b.schema.ast)
+
+/** The declarations with the name of `file` that had been opened at the time of a fact, by this node or by default by any. */
+const namesakesOf = (file: DeclaredFile, fact: unknown, node?: string): readonly DeclaredFile[] =>
+  declarationsAt(fact, node).filter(
+    (each): each is DeclaredFile => "path" in each && nameOf(each.path as string) === nameOf(file.path),
+  )
+
+/** Whether the files with the name of `file` all have one Schema, so that a stream cannot mean another file. */
+const isUnambiguous = (file: DeclaredFile, fact: unknown): boolean =>
+  namesakesOf(file, fact).every((each, _, [first = each]) => haveSameSchema(each, first))
+
+/** The same path and Schema may be another role's file, or a declaration that a replica repeats by mistake. Only the user knows. */
+const warnOfTwin = (file: DeclaredFile, fact: unknown, { at: { node }, context }: TraceCursor): void => {
+  if (!namesakesOf(file, fact, node).some((each) => haveSameSchema(each, file))) return
+  context.warn?.(
+    `stream of ${file.path}`,
+    `Events.stored ignores ${file.path} on ${node}, which opens another declaration with the same path and Schema. Share one declaration, or use two paths.`,
+  )
 }
 
 /** Refuses a file that this node has open, because two writers would overwrite each other's records. */
@@ -46,7 +71,7 @@ export const storage = <Opened, Key, Value>(
   schema: Schema.Codec<Value, unknown>,
   open: (wire: WireCodec) => Effect.Effect<Opened, never, FileSystem.FileSystem | Scope.Scope>,
 ): Storage<Opened, Key, Value> => {
-  const file = { path, wire: wireCodecOf(schema, `what is written to ${path}`) }
+  const file = { path, schema, wire: wireCodecOf(schema, `what is written to ${path}`) }
   return Object.assign(
     Effect.withFiber(({ context }) => {
       claim(path, context)
@@ -70,8 +95,9 @@ export interface StoredValue<Key, Value> {
  * Emits each value of a `Storage.durable`, `Storage.journal` or `Storage.table` when it becomes durable, and again when
  * it is recovered at startup. A truncation of a journal emits nothing, and later entries reuse the positions.
  *
- * It has the files of the nodes that have opened this declaration, so share it between the nodes and the invariants. Until a node has
- * opened it, the stream has the values that fit its Schema, in all files with its path.
+ * It has the files of the nodes that have opened this declaration, so share it between the nodes and the invariants. A search warns if the
+ * stream ignores a file with the same path and Schema. Until a node has opened this declaration, the stream has all files with its
+ * path. If those differ in their Schemas, it has only the values that fit its own.
  *
  * @example
  * const Accounts = Storage.table("/accounts", Schema.Int)
@@ -85,8 +111,11 @@ export const stored = Is.guard("stored", { storage: Is.having("a Storage.durable
       if (!isStateFact(fact) || fact.name !== name || fact.durable === undefined || fact.durable === "deleted") return
       const restored = fact.durable === "found"
       const isOwn = belongsTo(fact, file, cursor.at.node)
+      if (isOwn === false) return warnOfTwin(file, fact, cursor)
+      const emitsAll = isOwn ?? isUnambiguous(file, fact)
       for (const [key, value] of fact.things)
-        if (isOwn ?? wire.accepts(value)) emit({ key: key as Key, value: wire.read(value) as Value, restored }, cursor)
+        if (emitsAll || wire.accepts(value))
+          emit({ key: key as Key, value: wire.read(value) as Value, restored }, cursor)
     })
   },
 )
