@@ -193,10 +193,10 @@ describe("a report", () => {
     const faults = [...lost.input.faults, { id: "f7", kind: "skew" as const, target: "n1", at: 0, value: 1 }]
     const report = reportOf(findingOf(run(lost.scenario, { ...lost.input, faults })))
     const lines = verbose(report)
-    expect(report.faults.map(({ isNeeded }) => isNeeded)).toEqual([true, false])
+    expect(report.faults.map(({ isNeeded }) => isNeeded)).toEqual([false, true])
     expect(section(lines, "RERUN")).toBe("RERUN Also fails with “partition n1 | n2 n3” alone. Passes with no faults.")
     expect(section(lines, "FAULTS")).toMatch(
-      /^FAULTS ① partition [^②]* 1 fault that the violation does not need: ② clock skew/,
+      /^FAULTS ② partition [^①]* 1 fault that the violation does not need: ① clock skew/,
     )
   })
 
@@ -255,15 +255,15 @@ describe("a report", () => {
       expect.arrayContaining([
         ["called", "c1", undefined],
         ["arrives", "n1", undefined],
-        ["dies", "n2", 1],
-        ["fault", "", 1],
+        ["dies", "n2", 2],
+        ["fault", "", 2],
       ]),
     )
     expect(drawn.at(-1), "it breaks nowhere").toEqual(["broken", "", undefined])
     expect(
       faults.map(({ matters }) => matters),
       "the skew is not needed",
-    ).toEqual([true, false])
+    ).toEqual([false, true])
   })
 
   it("draws retries to a crashed node once per link, and their final delivery", () => {
