@@ -64,7 +64,7 @@ const added = Events.successes(List, "add").map(({ call }) => call.value)
 const kept = (recoversWithin: number, stored: Parameters<typeof Invariant.noLostWrites>[2] = patient.list()) =>
   Invariant.noLostWrites("Every write is stored.", added, stored, { recoversWithin })
 const goesOn = (recoversWithin: number, events: Events.Events<unknown> = added) =>
-  Invariant.progresses("It goes on.", events, { recoversWithin })
+  Invariant.progresses("Work continues.", events, { recoversWithin })
 const late = "the final check has not finished one attempt: it has waited"
 
 describe("a deadline that passes before the first attempt of its check", () => {

@@ -1,5 +1,5 @@
 /**
- * Tells apart the declarations that share a name, such as the file `/state` of a shop and that of a bank, or the request `put` of two groups.
+ * Distinguishes the declarations that share a name, such as the file `/state` of a shop and that of a bank, or the request `put` of two groups.
  *
  * A trace has only the name. So a run notes which nodes use each declaration, by opening it or by serving it, and a request or a state
  * fact carries its origin in a hidden field. The digest and the reports do not see that field.

@@ -39,7 +39,7 @@ describe("the group of atEnd", () => {
   )
 
   it.for([Admin, RpcGroup.make()])("leaves the history whole if it has no call of the clients", (group) => {
-    const last = atEnd(group as typeof Admin, "Nobody pays.", (_, all) =>
+    const last = atEnd(group as typeof Admin, "No client pays.", (_, all) =>
       all.length > 0 ? Effect.fail("c1 pays") : Effect.void,
     )
     expect(resultOf(last)?.verdict).toBe("violated")

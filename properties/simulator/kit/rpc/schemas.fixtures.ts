@@ -53,7 +53,7 @@ const leaves = fc.constantFrom(
   type("Unknown", Schema.Unknown, json),
 )
 
-/** JSON has these as strings, so a union cannot tell them from a string. They appear only outside unions. */
+/** JSON has these as strings, so a union cannot distinguish them from a string. They appear only outside unions. */
 const encodedLeaves = fc.constantFrom(
   type("Number", Schema.Number, fc.double().map(withoutMinusZero)),
   type("BigInt", Schema.BigInt, fc.bigInt()),

@@ -94,7 +94,7 @@ const stateTag = "~holds"
 
 export const isStateFact = (fact: unknown): fact is StateFact => (fact as StateFact | null)?._tag === stateTag
 
-/** Reports a change to this node's state. A `declaration` tells apart the state of one node that has the same name. */
+/** Reports a change to this node's state. A `declaration` distinguishes two states of one node that have the same name. */
 export type EmitState = (fact: Omit<StateFact, "_tag">, declaration?: object) => void
 
 /** Provides the function that reports state changes. Outside a simulation, that function does nothing. */
