@@ -38,14 +38,18 @@ const isOpaque = (value: unknown): value is object => {
   return Object.keys(value).length === 0 && (tagOf(value) !== "Object" || hasMembers(value))
 }
 
+const placeOf = (key: string): string => {
+  if (/^\d+$/.test(key)) return "a list"
+  // A key with a digit usually differs between calls, and each would get its own warning.
+  return /\d/.test(key) ? "a field" : `its field "${key}"`
+}
+
 const warningAbout = (what: string, key: string, value: object): string => {
   const type = tagOf(value) === "Object" ? value.constructor.name : tagOf(value)
   const [kind, advice] = isPromise(value)
     ? ["a promise", "Add await"]
     : [`an object of the type ${type}`, "Use plain data"]
-  // A key with a digit usually differs between calls, and each would get its own warning.
-  const field = /\d/.test(key) ? "a field" : `its field "${key}"`
-  const place = key === "" ? `is ${kind}` : `has ${kind} in ${/^\d+$/.test(key) ? "a list" : field}`
+  const place = key === "" ? `is ${kind}` : `has ${kind} in ${placeOf(key)}`
   return `The ${what} ${place}, which invariants see as {}. ${advice}.`
 }
 
