@@ -36,6 +36,8 @@ export interface ViolationDetails {
   readonly steps?: readonly EvidenceStep[]
   /** Whether the steps prove the violation only together, so that a report omits none of them. @internal */
   readonly needsAllSteps?: true
+  /** What to change if the invariant is declared wrongly, and the system is correct. A report prints it as a hint. @internal */
+  readonly hint?: string
   /** The trace entry at which the invariant became false, if the checker detected that only later. */
   readonly since?: number
   /** For a missed deadline: the trace entry at which the wait began. The entry that revealed the violation is unrelated to it. */
