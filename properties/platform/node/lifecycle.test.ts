@@ -152,7 +152,7 @@ describe("an uncaught exception", () => {
     open("db").write("?")
   }
   const exits = () => void connect(8, "db").on("error", () => process.exit(1))
-  const parses = () => void (performance.now() > 0 && JSON.parse("{"))
+  const parses = () => void (process.hrtime.bigint() > 0n && JSON.parse("{"))
 
   it.each<[string, Spec["nodes"][string], string, RegExp | undefined]>([
     ["restarts a server whose database is down", migrating(1000), "stop:db@0+3s", undefined],

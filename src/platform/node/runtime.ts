@@ -194,6 +194,7 @@ export interface Launch {
 
 export class Runtime implements NodeRuntime {
   readonly os: OperatingSystem
+  readonly startedAt: number
   readonly env: Record<string, string | undefined>
   readonly activeHandles: NodeRuntime["activeHandles"] = new Set()
   readonly gaps: Gaps
@@ -226,6 +227,7 @@ export class Runtime implements NodeRuntime {
   constructor(os: OperatingSystem, { pid, env, args }: Launch, onExit: (code: number) => void) {
     this.os = os
     os.runtime = this
+    this.startedAt = os.incarnation.clock.elapsed(os.incarnation.simulation.now)
     const processes = os.state(processTable, "node").set(pid, this)
     os.closers.add(() => processes.delete(pid))
     this.env = new Proxy({ ...env }, { set: (variables, name, value) => Reflect.set(variables, name, String(value)) })
