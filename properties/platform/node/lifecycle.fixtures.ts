@@ -44,6 +44,8 @@ export const scenarioWith = (nodes: Spec["nodes"], more: Partial<Spec> = {}) =>
     storm: { operations: 8, faults: 8 },
   })
 
+export const available: Partial<Spec> = { invariants: ({ available }) => ({ available: available("Calls succeed.") }) }
+
 export const db = () => void echo()
 export const sleeping = (millis: () => number) => () => sleep(millis()).then(db)
 export const polling = (millis: number) => async () => {

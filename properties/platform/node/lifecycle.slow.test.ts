@@ -8,7 +8,7 @@ import { run } from "#simulator/run"
 import { faultShape } from "#simulator/world"
 import { runs } from "../../support/thorough/scale.ts"
 import { sleep } from "../network/simulate.ts"
-import { db, echo, polling, readyMillis, type Spec, scenarioWith, sleeping } from "./lifecycle.fixtures.ts"
+import { available, db, echo, polling, readyMillis, scenarioWith, sleeping } from "./lifecycle.fixtures.ts"
 
 describe("a node is ready", () => {
   it("after 5 s if it polls without a pause", async () => {
@@ -17,8 +17,6 @@ describe("a node is ready", () => {
 })
 
 describe("generated runs", () => {
-  const available: Partial<Spec> = { invariants: ({ available }) => ({ available: available("Calls succeed.") }) }
-
   it("call a server only when it listens, however long it takes to start", async () => {
     const property = fc.asyncProperty(fc.nat(8000), fc.nat(3000), fc.nat(40), async (least, jitter, nth) => {
       const scenario = scenarioWith({ app: sleeping(() => least + jitter * Math.random()) })

@@ -1,21 +1,72 @@
-/** Services that need time to start: which calls wait for them, and what the report says if a start goes wrong. */
+/** The start of a service: which calls wait for it, what the report says if it goes wrong, and which clocks it resets. */
+import { execSync } from "node:child_process"
+import { uptime } from "node:os"
+import * as Result from "effect/Result"
 import { describe, expect, it } from "vitest"
+import { inputOfBatch, sweep } from "#search"
 import { formatReport, reportOf } from "#search/report"
 import { outsidePromises } from "#simulator/kernel"
-import { firstViolated, run, type Scenario, withFaults } from "#simulator/run"
+import { defineScenario, firstViolated, type Input, run, type Scenario, withFaults } from "#simulator/run"
 import { sleep } from "../network/simulate.ts"
-import { db, echo, type Spec, scenarioWith } from "./lifecycle.fixtures.ts"
+import { available, db, echo, open, type Spec, scenarioWith, sleeping } from "./lifecycle.fixtures.ts"
 
-const available: Partial<Spec> = {
-  invariants: ({ available }) => ({ available: available("Calls succeed.", { recovery: 1 }) }),
-}
+describe("a start that fails ends the search with the program's own error", () => {
+  const findingOf = async (app: Spec["nodes"][string]) => {
+    const scenario = scenarioWith({ app, db }, available)
+    const { findings } = await outsidePromises(() => sweep(scenario, { seed: 1 }, 0, 1))
+    const [finding] = findings
+    if (finding?._tag === "defect") return finding.line
+    return firstViolated(await outsidePromises(() => run(scenario, inputOfBatch(scenario, { seed: 1 }, 0))))?.violation
+      ?.because
+  }
+
+  it.each([50, 15_000])("if it throws after %i ms", async (millis) => {
+    const app = () => sleep(millis).then(() => Promise.reject(new Error("no such table")))
+    expect(await findingOf(app)).toMatch(/^app: Error: no such table/)
+  })
+
+  it("if it uses something that is not simulated", async () => {
+    expect(await findingOf(() => sleep(500).then(() => void execSync("ls")))).toMatch(/app used execSync/)
+  })
+
+  it("if a peer refuses its connection at every start", async () => {
+    expect(await findingOf(() => sleep(10_000).then(() => void open("db", 8)))).toMatch(
+      /^app: fails at every start: .*ECONNREFUSED db:8/,
+    )
+  })
+})
+
+describe("a saved input keeps its times", () => {
+  const slow = scenarioWith({ app: sleeping(() => 500) })
+  const timesOf = (scenario: Scenario, saved: Input) =>
+    inputOfBatch(scenario, { seed: 1, corpus: [saved] }, -1).operations.map(({ at }) => at)
+
+  it("if the nodes are ready for its calls", () =>
+    outsidePromises(() => {
+      const saved = inputOfBatch(slow, { seed: 1 }, 0)
+      expect(timesOf(slow, saved)).toEqual(saved.operations.map(({ at }) => at))
+    }))
+
+  it("if the user's script makes such early calls itself", () =>
+    outsidePromises(() => {
+      const script = {
+        calls: [{ client: 1, at: 100, call: { _tag: "call", input: null } }],
+        calmAt: 1000,
+        until: 2000,
+      }
+      const scripted = defineScenario({ system: slow.system, name: "test/early", script })
+      expect(timesOf(scripted, scripted.script(1))).toEqual([100_000])
+    }))
+})
 
 describe("the report of a failed call", () => {
+  // With a time for recovery, the calls after a fault are checked too.
+  const available: Partial<Spec> = {
+    invariants: ({ available }) => ({ available: available("Calls succeed.", { recovery: 1 }) }),
+  }
   const reportUnder = (scenario: Scenario, faults: string) =>
     outsidePromises(() => {
-      const faulty = withFaults(scenario, scenario.script(1), faults)
-      if (faulty._tag === "Failure") throw new Error(faulty.failure)
-      const result = run(scenario, faulty.success)
+      const result = run(scenario, Result.getOrThrow(withFaults(scenario, scenario.script(1), faults)))
       expect(firstViolated(result)?.name).toBe("available")
       const report = reportOf({ scenario, input: result.input, result, invariant: "available" }, { alone: true })
       return { because: report.because, text: formatReport(report).join("\n").replace(/\s+/g, " ") }
@@ -35,5 +86,52 @@ describe("the report of a failed call", () => {
     const afterSuccess = await reportUnder(scenarioWith({ app: servesOnce }, { ...available, clients: 1 }), "none")
     const afterFault = await reportUnder(scenarioWith({ app: late }, available), "pause:app@0+1")
     expect(afterSuccess.text + afterFault.text).not.toContain("HINT")
+  })
+})
+
+describe("after a restart", () => {
+  const readClocks = () => ({
+    now: performance.now(),
+    uptime: process.uptime(),
+    wall: Math.round(performance.timeOrigin + performance.now() - Date.now()),
+    machine: [Number(process.hrtime.bigint()) / 1e9, uptime()],
+  })
+  /** The readings of each process of `app`, at its start and 250 ms later. */
+  const readingsOf = async (appWith: (program: () => Promise<void>) => Spec["nodes"][string], faults: string) => {
+    const readings: ReturnType<typeof readClocks>[] = []
+    const program = async () => {
+      readings.push(readClocks())
+      await sleep(250)
+      readings.push(readClocks())
+    }
+    const scenario = scenarioWith({ app: appWith(program) })
+    const input = Result.getOrThrow(withFaults(scenario, { ...scenario.script(1), operations: [] }, faults))
+    await outsidePromises(() => run(scenario, input))
+    return readings
+  }
+  /** A process that has started at `seconds`. It never reads 0, which lru-cache takes for "no time". */
+  const restartedAt = (seconds: number) => [
+    { now: 0.001, uptime: 0.000_001, wall: 0, machine: [seconds, seconds] },
+    { now: 250, uptime: 0.25, wall: 0, machine: [seconds + 0.25, seconds + 0.25] },
+  ]
+
+  it.each(["crash", "kill", "stop"])(
+    "by a %s, the clocks of the process start again, and those of the machine continue",
+    async (kind) => {
+      const readings = await readingsOf((program) => program, `${kind}:app@1s+1s`)
+      expect(readings.slice(-2)).toEqual(restartedAt(2))
+    },
+  )
+
+  it("of one of several processes, only its own clocks start again", async () => {
+    let sibling = 0
+    const stays = async () => {
+      await sleep(1500)
+      sibling = performance.now()
+    }
+    const exits = (program: () => Promise<void>) => () => program().then(() => process.exit(0))
+    const readings = await readingsOf((program) => ({ program: [stays, exits(program)] }), "none")
+    expect(readings.slice(2, 4)).toEqual(restartedAt(1.25))
+    expect(sibling).toBe(1500)
   })
 })

@@ -70,8 +70,6 @@ export const deadlines = (run: Run, prng: Prng, calls: readonly Operation[]): Ne
   }
 
   function* plan() {
-    // The input was postponed by the time that the nodes need to start.
-    while (run.now < calmAt - horizon) yield calmAt - horizon
     const tried = new Set<string>()
     const classOf = ({ owner, millis }: SetDeadline) =>
       `${owner} ${Math.round(Math.log(millis) / Math.log(jitterFactor))}`
