@@ -94,6 +94,30 @@ describe("a deadline that passes before the first attempt of its check", () => {
 })
 
 describe("a deadline", () => {
+  it.each([
+    ["time out", Effect.never],
+    ["are refused", Effect.delay(Effect.fail(new Refused({ reason: "locked" })), 1900)],
+  ])("reports no progress if the probes %s, although some kinds of calls are still untried", (_, stuck) => {
+    const tags = ["order", "pay", "list"]
+    const Shop = RpcGroup.make(...tags.map((tag) => Rpc.make(tag, { error: Refused })))
+    const handlers = Effect.gen(function* () {
+      const lock = yield* Storage.durable("/lock", Schema.Boolean, false)
+      const response = lock.value ? stuck : Effect.void
+      yield* lock.set(true)
+      return Object.fromEntries(tags.map((tag) => [tag, () => response]))
+    })
+    const system = defineSystem({
+      name: "stuck",
+      description: "After a restart, a server waits for its own lock.",
+      nodes: { server: serve(Shop, handlers) },
+      calls: Shop,
+      client: client(Shop, "server", { timeout: "2 seconds" }),
+      invariants: { rule: goesOn(10_000, Events.successes(Shop)) },
+    })
+    const [rule] = runScript(system, { ...restart, calls: [[200, { _tag: "pay" }]], settles: 20_000 }).invariants
+    expect(rule?.violation?.because).toContain("c1 has made no progress since")
+  })
+
   it("reports the writes that an attempt has missed, although a later probe would repair the list", () =>
     expect(resultOf({ rule: kept(20_000), other: goesOn(10_000) }, restart, { isStale: true })).toBe(
       "an acknowledged write is missing (7): c1 finds nothing",
