@@ -94,6 +94,20 @@ describe.each(Object.entries(files))("the stream of a %s", (_, declare) => {
   })
 })
 
+it("the stream of a table in memory warns if it ignores a node that has only another table with its name", () => {
+  const [own, twin] = [memory(), memory()]
+  const warningsWith = (backup: Effect.Effect<unknown>) => {
+    const nodes = { primary: own.write(1), backup: Effect.delay(backup, 10) }
+    const rule = always("It stores.", ({ on, check }) => on(own.values, () => check(true)))
+    const system = defineSystem({ name: "names", description: "A test.", nodes, invariants: { rule } })
+    return simulate(system, { calls: [] }).warnings
+  }
+  expect(warningsWith(twin.write(2))).toEqual([expect.stringContaining("memoryChanges ignores state on backup,")])
+  const both = Effect.andThen(own.write(2), twin.write(3))
+  const unrelated = Effect.map(Storage.memory("other"), (rows) => rows.set("key", 2))
+  expect([own.write(2), both, unrelated].flatMap(warningsWith)).toEqual([])
+})
+
 it("two tables in the memory of one node stay apart", () => {
   const tables = [Storage.memory<string, number>("state"), Storage.memory<string, number>("state")]
   const eventsOf = runNodes({

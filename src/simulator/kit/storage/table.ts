@@ -6,9 +6,9 @@ import type * as Schema from "effect/Schema"
 import * as Semaphore from "effect/Semaphore"
 import { Is, Kind, Network } from "#simulator/world"
 import { type EmitState, isStateFact, nameOf, stateEmitter } from "../display/node-state.ts"
-import { type Events, events } from "../invariants/event-streams.ts"
+import { type Events, events, type TraceCursor } from "../invariants/event-streams.ts"
 import { type Snapshot, snapshotOf } from "../rpc/plain-data.ts"
-import { belongsTo, noteUse } from "../shared-names.ts"
+import { belongsTo, declarationsAt, noteUse } from "../shared-names.ts"
 import { openJournal } from "./journal.ts"
 import { type Storage, storage } from "./stored-events.ts"
 
@@ -107,10 +107,20 @@ export const memory = Is.guard("memory", { name: Is.string, "shown?": Is.callbac
   },
 )
 
+/** The same name may be another role's table, or a declaration that a replica repeats by mistake. A node with both tables means both. */
+const warnOfTwin = (shows: { readonly name: string }, fact: unknown, { at: { node }, context }: TraceCursor): void => {
+  if (declarationsAt(fact, node).includes(shows)) return
+  context.warn?.(
+    `stream of the table ${shows.name}`,
+    `Events.memoryChanges ignores ${shows.name} on ${node}, which creates its table from another declaration with the same name. Share one declaration, or use two names.`,
+  )
+}
+
 /**
  * Emits each `set` and `delete` of a `Storage.memory` table, with an undefined value for a deleted row. It cannot see a row that
  * changes in place, so `set` that row again. A crash clears the table without emitting events.
- * Until a node has created this table, the stream has the changes of all tables with its name.
+ * Until a node has created this table, the stream has the changes of all tables with its name. After that, a search warns if the stream
+ * ignores a node that has only another table with that name.
  *
  * A value is a copy for display. A `Set` is an array, a `Map` an object, and a `Date` or a `bigint` a string. An `Error` is its name.
  * A function is null, and so is anything that is nested more than 4 levels deep. Let `shown` return plain data with what an invariant needs.
@@ -128,7 +138,7 @@ export const memoryChanges = Is.guard("memoryChanges", { table: Is.having("a Sto
   }> =>
     events([Kind.fact], (emit) => ({ value: fact }, cursor) => {
       if (!isStateFact(fact) || fact.name !== shows.name || fact.of !== "rows" || fact.durable !== undefined) return
-      if (belongsTo(fact, shows, cursor.at.node) === false) return
+      if (belongsTo(fact, shows, cursor.at.node) === false) return warnOfTwin(shows, fact, cursor)
       for (const [key, value] of fact.things)
         emit({ key: key as Key, value: value as Snapshot<Shown> | undefined }, cursor)
     }),
