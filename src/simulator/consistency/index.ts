@@ -24,6 +24,7 @@ export type {
 } from "./invariant.ts"
 export { checkLinearizable, type LinearizabilityResult } from "./linearizable/check.ts"
 export { FieldChecker } from "./linearizable/fields.ts"
+export { IgnoredKeyDetector } from "./linearizable/ignored-key.ts"
 export { illegal, type Model, type ModelValue } from "./linearizable/model.ts"
 export { keyValue } from "./linearizable/models/key-value.ts"
 export { listAppend } from "./linearizable/models/list-append.ts"
