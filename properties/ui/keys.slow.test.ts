@@ -5,7 +5,9 @@ import { type LessonStep, noProgress } from "#lessons"
 import { scenarioNamed } from "#systems"
 import { searchInSteps } from "../../src/cli/lesson/talk-file.ts"
 import type { NavigatorOptions } from "../../src/ui/navigator.ts"
+import { TopScreen } from "../../src/ui/screens/top.tsx"
 import { runs } from "../support/thorough/scale.ts"
+import { canvasOf } from "../tools/ink-frame.ts"
 import { toLesson, toRun, toSystem, User } from "./user.ts"
 
 const inRun = () => new User(toRun("replication/lost-write"))
@@ -180,6 +182,14 @@ it.each<readonly [string, () => User]>([
   expect(user.keyBar).toContain("r restart")
   expect(user.keyBar).not.toContain("space")
   expect(user.does("r").keyBar).not.toContain("r restart")
+})
+
+it.each(["replication/split-brain", "replication/failover"])("the card of %s offers space, which continues", (name) => {
+  const user = new User(toRun(name))
+  for (let stops = 0; stops < 9 && !user.keyBar.includes("esc close"); stops++) user.does("space wait")
+  const wide = canvasOf(TopScreen, { scene: user.navigator.scene(), width: 120, height: 40 }).toString()
+  expect(wide.split("\n").at(-1)).toMatch(/space continue.*esc close/)
+  expect(user.does("space").keyBar).toContain("space pause")
 })
 
 it("a narrow key bar keeps the tiers of the quiet cluster, and the selection of a board that plays", () => {

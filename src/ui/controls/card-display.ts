@@ -93,13 +93,13 @@ export class CardDisplay {
     return this.shown?.card.fix !== undefined && !showsBothSides(size)
   }
 
-  /** The keys of the card that is on the screen. `next` has the key of the next scenario, if there is one. */
-  hints(size: Size, next: readonly KeyHint[]): readonly KeyHint[] {
+  /** The keys of the card that is on the screen. `onward` has the keys that lead to the next scenario or continue the run. */
+  hints(size: Size, onward: readonly KeyHint[]): readonly KeyHint[] {
     const [left, right] =
       this.shown?.card.problem.tone === "bad" ? ["the problem", "the fix"] : ["the first run", "the other run"]
     const hiddenSide = this.#side === "fix" ? left : right
     const play = this.#narrator.change === undefined ? [] : [hint("enter", `play ${right}`)]
     const flip = hint("d", this.flipsSides(size) ? `show ${hiddenSide}` : "designs")
-    return [...play, flip, ...next, hint("r", "restart"), hint(":", "source, report")]
+    return [...play, flip, ...onward, hint("r", "restart"), hint(":", "source, report")]
   }
 }
