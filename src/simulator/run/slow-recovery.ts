@@ -9,7 +9,7 @@ import { type Checkers, waitsOf } from "./checkers.ts"
 import type { Clients } from "./clients.ts"
 import type { Input } from "./input/input.ts"
 import type { ResolvedSetup } from "./resolve.ts"
-import { hasEndOfScript } from "./scenario/parameters.ts"
+import { hasEndOfScript } from "./scenario/horizon.ts"
 import type { Scenario } from "./scenario/scenario.ts"
 import { defaultStormOptions } from "./scenario/storm-arbitrary.ts"
 

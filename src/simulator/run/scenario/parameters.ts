@@ -3,17 +3,14 @@
 import * as Result from "effect/Result"
 import type { ParameterValues } from "#simulator/kit"
 import { closestName, quote } from "#simulator/text"
-import { deepEqual } from "#simulator/util"
-import { deadlinesBeginAt, hasLongFault, hasShortRecovery } from "../backoff.ts"
-import { callWaitMillisOf } from "../clients.ts"
 import { checkFault, formatFault } from "../input/fault-syntax.ts"
-import { type Input, maxRunMicros } from "../input/input.ts"
+import type { Input } from "../input/input.ts"
 import { resolveSetup, targetsOf, validateDesignAndSize } from "../resolve.ts"
 import { drawValues } from "../sample-arbitrary.ts"
 import { applyConstraints, parametersOf, unmetConstraints } from "./constraints.ts"
 import { combineLimits, type FaultLimits, noLimits } from "./fault-limits.ts"
-import type { Scenario, ScenarioSetup } from "./scenario.ts"
-import { defaultStormOptions, fitCalls, normaliseInput, StormArbitrary } from "./storm-arbitrary.ts"
+import type { Scenario } from "./scenario.ts"
+import { fitCalls, normaliseInput, StormArbitrary } from "./storm-arbitrary.ts"
 
 /**
  * Applies the scenario's fixed parameters to an input. Added nodes join `core` (the nodes that are healed), and removed nodes leave it.
@@ -35,79 +32,6 @@ export const resizeInput = (scenario: Scenario, input: Input, fixed = scenario.f
 /** The parameters of an input that differ from the scenario's own values, each as `name=value`. */
 export const changedParametersOf = (scenario: Scenario, size: ParameterValues = {}): readonly string[] =>
   parametersOf(scenario).flatMap(({ name, value }) => ((size[name] ?? value) === value ? [] : `${name}=${size[name]}`))
-
-/** How long the recovery phase continues after the longest deadline, in milliseconds. */
-const afterDeadline = 1000
-
-/** The recovery phase that outlasts every `within` and all retries of the final checks, in milliseconds. It is 0 if there are none. */
-export const minSettleMillis = ({ system: { invariants, finalChecks = [] } }: ScenarioSetup): number => {
-  const deadlines = [
-    ...invariants.flatMap(({ within }) => (within === undefined ? [] : within / 1000)),
-    ...(finalChecks.length === 0
-      ? []
-      : [finalChecks.reduce((sum, { maxMillis }) => sum + maxMillis, callWaitMillisOf(invariants))]),
-  ]
-  return Math.max(0, ...deadlines.map((millis) => Math.ceil(millis) + afterDeadline))
-}
-
-/** Whether an input ends at the time that the author of the scenario's script has chosen. */
-export const hasEndOfScript = (scenario: Scenario, { seed, until }: Input): boolean =>
-  !scenario.hasDefaultScript && !scenario.hasOpenEnd && until === scenario.script(seed).until
-
-/** Whether a script has made the recovery phase shorter than the default. A generated run has at least its scenario's `settleMillis`. */
-export const isShortenedByScript = (scenario: Scenario, input: Input): boolean => {
-  if (!hasShortRecovery(input)) return false
-  const { settleMillis } = scenario.storm ?? defaultStormOptions
-  if (input.until - input.calmAt < 1000 * settleMillis) return true
-  // A generated run may have the same end as the script.
-  return hasEndOfScript(scenario, input) && deepEqual(input.operations, scenario.script(input.seed).operations)
-}
-
-/** Whether an input has the `settleMillis` that the user has set, and only faults that fit into the scenario's own fault phase. */
-const keepsOwnRecovery = ({ storm, defaultRecovery }: Scenario, input: Input): boolean => {
-  if (storm === undefined || defaultRecovery !== undefined) return false
-  return input.until - input.calmAt === 1000 * storm.settleMillis && !hasLongFault(input, 1000 * storm.millis)
-}
-
-/** The time from which the horizon counts, in microseconds. An end that the user has set already suits the scenario's own faults. */
-const horizonBeginsAt = (scenario: Scenario, input: Input): number => {
-  const from = deadlinesBeginAt(input)
-  if (from === input.calmAt || keepsOwnRecovery(scenario, input)) return input.calmAt
-  if (!hasEndOfScript(scenario, input)) return from
-  return from <= deadlinesBeginAt(scenario.script(input.seed)) ? input.calmAt : from
-}
-
-/** Whether the faults of an input would postpone a default horizon, but the scenario's author has set its end. */
-export const keepsOwnEnd = (scenario: Scenario, input: Input): boolean =>
-  horizonBeginsAt(scenario, input) < deadlinesBeginAt(input)
-
-/** The horizon that has a whole recovery phase after the backoff, in microseconds. It is the input's own if the faults are short. */
-export const horizonAfterBackoff = (scenario: Scenario, input: Input): number => {
-  const from = horizonBeginsAt(scenario, input)
-  if (from === input.calmAt) return input.until
-  const recovery = 1000 * Math.max(minSettleMillis(scenario), defaultStormOptions.settleMillis)
-  return Math.max(input.until, Math.min(from + recovery, maxRunMicros))
-}
-
-/**
- * The latest end of a run, in microseconds. The input's `until` suits the scenario's own parameters. With slower ones or an open end,
- * the recovery phase lasts at least the default time plus the `recoveryMillis` of its system. After a long run, a backlog gets that time
- * too, but no longer than it took to build up. After long faults, these times follow the backoff.
- */
-export const horizonOf = (scenario: Scenario, input: Input): number => {
-  const { size, operations, calmAt } = input
-  const calls = operations.map(({ call }) => call as { readonly _tag: string })
-  const millisWith = (size: ParameterValues) =>
-    scenario.system.recoveryMillis?.(resolveSetup(scenario, { size }).parameters, calls) ?? 0
-  const millis = millisWith(size)
-  const from = horizonBeginsAt(scenario, input)
-  const needed = from + 1000 * Math.ceil(defaultStormOptions.settleMillis + millis)
-  const isLong = calmAt > 1000 * defaultStormOptions.settleMillis
-  const forBacklog = isLong ? from + Math.min(calmAt, 1000 * Math.ceil(millis)) : 0
-  const needsFullTime = scenario.hasOpenEnd === true || millis > millisWith({})
-  const forWork = Math.min(needsFullTime ? needed : forBacklog, maxRunMicros)
-  return Math.max(horizonAfterBackoff(scenario, input), forWork)
-}
 
 /** Describes anything that the script refers to but that does not exist with these parameter values. */
 const missingAt = (scenario: Scenario, script: Input, size: ParameterValues): string | undefined => {
