@@ -1,6 +1,7 @@
 /** The HTTP server. */
 import express from "express"
 import { findBook, setPrice } from "./books.js"
+import { primary } from "./database.js"
 import { findOrder, placeOrder } from "./orders.js"
 
 const app = express().use(express.json())
@@ -28,6 +29,9 @@ app.use((error, { method, path }, response, _next) => {
   console.error(`${method} ${path}: ${error.message}`)
   response.sendStatus(error.status ?? 503)
 })
+
+// The server listens only once the database responds. If this throws, the process is restarted.
+await primary.query("SELECT 1")
 
 const server = app.listen(3000)
 process.on("SIGTERM", () => server.close(() => process.exit(0)))
