@@ -2,12 +2,15 @@
  * Tiny runs. A protocol that decides once has decided before most random faults begin. Here, a few calls compete at the start, and
  * all faults hit the first messages: each broadcast either misses a minority, or is late for everyone. Responses mostly arrive in
  * time, because a protocol that makes no progress violates nothing.
+ *
+ * A reliable channel loses no message. There, a broadcast misses some receivers only if its sender crashes between two sends.
  */
 
 import { Kind, type Prng } from "#simulator/kernel"
 import { type Input, type Run, type Scenario, targetsOf } from "#simulator/run"
+import type { Fault } from "#simulator/world"
 import { restartOf, rolesOf } from "./correlated.ts"
-import type { Nemesis } from "./nemesis.ts"
+import { mayInject, type Nemesis } from "./nemesis.ts"
 import { typeNameOf } from "./trace-analysis.ts"
 
 /** A few of the calls of `pool`, from different clients at about the same time. The phase with faults is half as long. */
@@ -44,6 +47,18 @@ export const partialBroadcasts = (run: Run, prng: Prng, broadcasts: Set<string>)
   /** The messages of one type that a node is sending now, and the receivers that do not get them in time. */
   let step = { name: "", missed: [] as readonly string[], isLost: false }
   let toRestart: string[] = []
+  let toInterrupt: string | undefined
+  // One crash is within the assumptions of any protocol that allows crashes.
+  let mayInterrupt = run.scenario.faultLimits?.excluded.includes("drop") === true
+
+  /** A crash of a sender that loses its last messages, if the scenario allows one. */
+  const interruption = (id: string, target: string): readonly Fault[] => {
+    const kinds = prng.shuffle(["bounce", "crash"] as const)
+    const crashes = kinds.map((kind): Fault => ({ id: `${id}u`, kind, target, at: run.now + 2, mode: "unsent" }))
+    const crash = crashes.find((each) => mayInject(run, each))
+    mayInterrupt = crash === undefined
+    return crash === undefined ? [] : [crash]
+  }
 
   return {
     isTrigger: ({ kind, node, peer, at, value }) => {
@@ -62,10 +77,17 @@ export const partialBroadcasts = (run: Run, prng: Prng, broadcasts: Set<string>)
       else if (prng.chance(lateShare)) step = { name, missed: role, isLost: false }
       else step = { name, missed: prng.shuffle(others).slice(0, role.length >> 1), isLost: prng.chance(lossChance) }
       if (!from.client && prng.chance(restartChance)) toRestart = [from.id]
-      return toRestart.length > 0
+      if (!from.client && mayInterrupt && step.isLost) toInterrupt = from.id
+      return toRestart.length > 0 || toInterrupt !== undefined
     },
-    nextFaults: (id) =>
-      toRestart.splice(0).flatMap((target) => (hasRoom() ? restartOf({ id, target, at: run.now + 2 }, 0, prng) : [])),
+    nextFaults: (id) => {
+      const crashes = toInterrupt === undefined ? [] : interruption(id, toInterrupt)
+      toInterrupt = undefined
+      const restarts = toRestart
+        .splice(0)
+        .flatMap((target) => (hasRoom() ? restartOf({ id, target, at: run.now + 2 }, 0, prng) : []))
+      return crashes.length > 0 ? crashes : restarts
+    },
     onSend: ({ from, to, key }) => {
       if (!step.missed.includes(to) || !hasRoom()) return undefined
       const target = `${from}->${to}#${key}`

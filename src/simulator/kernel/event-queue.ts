@@ -84,6 +84,11 @@ export class Timeline {
     )
   }
 
+  /** The pending timers that call `target`, in no particular order. */
+  timersOf(target: TimerCallback): readonly Timer[] {
+    return this.#heap.filter((timer) => timer.target === target)
+  }
+
   /** The next timer to fire, if any. Discards cancelled timers and those of dead owners. */
   peek(): Timer | undefined {
     const heap = this.#heap
