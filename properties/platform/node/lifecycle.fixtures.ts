@@ -1,8 +1,10 @@
 /** Fixtures for lifecycle.test.ts and lifecycle.slow.test.ts. */
+import { existsSync, writeFileSync } from "node:fs"
 import { connect, createServer, type Socket } from "node:net"
 import * as fc from "fast-check"
 import { defineNodeSystem, type NodeSystemSpec } from "#platform/node"
 import { outsidePromises } from "#simulator/kernel"
+import { always } from "#simulator/kit"
 import { defineScenario, readyAt, type Scenario } from "#simulator/run"
 import { sleep } from "../network/simulate.ts"
 
@@ -51,5 +53,19 @@ export const sleeping = (millis: () => number) => () => sleep(millis()).then(db)
 export const polling = (millis: number) => async () => {
   for (const socket = open("db"); ; await (millis > 0 && sleep(millis))) await query(socket)
 }
+
+/** A server whose first start writes a marker, and its data 30 ms later. A restart in between violates `hasData`. */
+export const setsUp = async ({ record }: { readonly record: (name: string, value: unknown) => void }) => {
+  if (!existsSync("/marker")) {
+    writeFileSync("/marker", "")
+    await sleep(30)
+    writeFileSync("/data", "")
+  }
+  record("started", existsSync("/data"))
+  echo()
+}
+export const hasData: Spec["invariants"] = ({ facts }) => ({
+  "has-data": always("A node has its data.", ({ on, check }) => on(facts("started"), (has) => check(has === true))),
+})
 
 export const readyMillis = (scenario: Scenario) => outsidePromises(() => readyAt(scenario, scenario.script(1)) / 1000)

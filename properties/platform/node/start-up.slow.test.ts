@@ -1,5 +1,5 @@
 /** The slow counterpart of start-up.test.ts: no generated or saved call begins before the nodes are ready. */
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs"
+import { mkdtempSync, rmSync } from "node:fs"
 import { connect } from "node:net"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
@@ -8,11 +8,10 @@ import { describe, expect, it, onTestFinished } from "vitest"
 import { exhaustiveKinds, inputOfBatch, saveToCorpus, shake, shrink, sizeOfBatch, targetedRun } from "#search"
 import { holds } from "#search/testing"
 import { outsidePromises } from "#simulator/kernel"
-import { always } from "#simulator/kit"
 import { type Input, run, tokenOfRun } from "#simulator/run"
 import { scheduleOf } from "../../../src/search/schedule.ts"
 import { sleep } from "../network/simulate.ts"
-import { available, db, echo, query, type Spec, scenarioWith, sleeping } from "./lifecycle.fixtures.ts"
+import { available, db, echo, hasData, query, type Spec, scenarioWith, setsUp, sleeping } from "./lifecycle.fixtures.ts"
 
 const range = (length: number) => Array.from({ length }, (_, nth) => nth)
 
@@ -120,23 +119,9 @@ it("shrinking takes no parameters under which the calls come too early", () =>
   }))
 
 describe("a bug that needs a fault during the start is found", () => {
-  // The first start writes a marker, and its data 30 ms later.
-  const setsUp = async ({ record }: { readonly record: (name: string, value: unknown) => void }) => {
-    if (!existsSync("/marker")) {
-      writeFileSync("/marker", "")
-      await sleep(30)
-      writeFileSync("/data", "")
-    }
-    record("started", existsSync("/data"))
-    echo()
-  }
-  const invariants: Spec["invariants"] = ({ facts }) => ({
-    "has-data": always("A node has its data.", ({ on, check }) => on(facts("started"), (has) => check(has === true))),
-  })
-
   it.each<[string, Partial<Spec>]>([
-    ["with clients", { invariants }],
-    ["without clients", { invariants, calls: undefined, client: undefined } as unknown as Partial<Spec>],
+    ["with clients", { invariants: hasData }],
+    ["without clients", { invariants: hasData, calls: undefined, client: undefined } as unknown as Partial<Spec>],
   ])("%s", async (_, more) => {
     const { violation } = await outsidePromises(() =>
       shake(scenarioWith({ app: setsUp }, { ...more, faults: { exclude: ["disk", "power-loss"] } }), {

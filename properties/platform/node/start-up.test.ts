@@ -5,14 +5,26 @@ import * as Result from "effect/Result"
 import { describe, expect, it } from "vitest"
 import { inputOfBatch, sweep } from "#search"
 import { formatReport, reportOf } from "#search/report"
+import { holds } from "#search/testing"
 import { outsidePromises } from "#simulator/kernel"
-import { defineScenario, firstViolated, type Input, run, type Scenario, withFaults } from "#simulator/run"
+import { firstViolated, type Input, run, type Scenario, tokenOfRun, withFaults } from "#simulator/run"
 import { sleep } from "../network/simulate.ts"
-import { available, db, echo, open, type Spec, scenarioWith, sleeping } from "./lifecycle.fixtures.ts"
+import {
+  available,
+  db,
+  echo,
+  hasData,
+  open,
+  readyMillis,
+  type Spec,
+  scenarioWith,
+  setsUp,
+  sleeping,
+} from "./lifecycle.fixtures.ts"
 
 describe("a start that fails ends the search with the program's own error", () => {
-  const findingOf = async (app: Spec["nodes"][string]) => {
-    const scenario = scenarioWith({ app, db }, available)
+  const findingOf = async (app: Spec["nodes"][string], others: Spec["nodes"] = { db }) => {
+    const scenario = scenarioWith({ app, ...others }, available)
     const { findings } = await outsidePromises(() => sweep(scenario, { seed: 1 }, 0, 1))
     const [finding] = findings
     if (finding?._tag === "defect") return finding.line
@@ -20,9 +32,13 @@ describe("a start that fails ends the search with the program's own error", () =
       ?.because
   }
 
-  it.each([50, 15_000])("if it throws after %i ms", async (millis) => {
+  it.each([
+    [50, { db }],
+    [3000, { db }],
+    [15_000, {}],
+  ])("if it throws after %i ms", async (millis, others) => {
     const app = () => sleep(millis).then(() => Promise.reject(new Error("no such table")))
-    expect(await findingOf(app)).toMatch(/^app: Error: no such table/)
+    expect(await findingOf(app, others)).toMatch(/^app: Error: no such table/)
   })
 
   it("if it uses something that is not simulated", async () => {
@@ -36,27 +52,40 @@ describe("a start that fails ends the search with the program's own error", () =
   })
 })
 
-describe("a saved input keeps its times", () => {
-  const slow = scenarioWith({ app: sleeping(() => 500) })
-  const timesOf = (scenario: Scenario, saved: Input) =>
-    inputOfBatch(scenario, { seed: 1, corpus: [saved] }, -1).operations.map(({ at }) => at)
+it("the error of a worker's rare job postpones no call", async () => {
+  const cron = () => sleep(45_000).then(() => void execSync("ls"))
+  expect(await readyMillis(scenarioWith({ app: sleeping(() => 50), cron }))).toBe(100)
+})
 
-  it("if the nodes are ready for its calls", () =>
-    outsidePromises(() => {
-      const saved = inputOfBatch(slow, { seed: 1 }, 0)
-      expect(timesOf(slow, saved)).toEqual(saved.operations.map(({ at }) => at))
-    }))
+describe("a saved input", () => {
+  const prepared = (scenario: Scenario, saved: Input) =>
+    outsidePromises(() => inputOfBatch(scenario, { seed: 1, corpus: [saved] }, -1))
+  const timesOf = ({ operations, faults }: Input) => [...faults, ...operations].map(({ at }) => at / 1000)
+  /** A restart at 20 ms, and a call at 100 ms. */
+  const savedFor = (scenario: Scenario): Input => {
+    const script = scenario.script(1)
+    const operations = script.operations.slice(0, 1).map((call) => ({ ...call, at: 100_000 }))
+    return { ...script, operations, faults: [{ id: "f1", kind: "kill", target: "app", at: 20_000, for: 1 }] }
+  }
 
-  it("if the user's script makes such early calls itself", () =>
-    outsidePromises(() => {
-      const script = {
-        calls: [{ client: 1, at: 100, call: { _tag: "call", input: null } }],
-        calmAt: 1000,
-        until: 2000,
-      }
-      const scripted = defineScenario({ system: slow.system, name: "test/early", script })
-      expect(timesOf(scripted, scripted.script(1))).toEqual([100_000])
-    }))
+  it.each([
+    ["keeps its times if the nodes are ready for its calls", 50, [20, 100]],
+    ["is postponed with its faults if they are not", 500, [520, 600]],
+  ])("%s", async (_, millis, times) => {
+    const scenario = scenarioWith({ app: sleeping(() => millis) })
+    expect(timesOf(await prepared(scenario, savedFor(scenario)))).toEqual(times)
+  })
+
+  it("keeps the time of a fault that still shows a bug of the start", async () => {
+    const scenario = scenarioWith({ app: setsUp, other: sleeping(() => 500) }, { invariants: hasData })
+    expect(timesOf(await prepared(scenario, savedFor(scenario)))).toEqual([20, 600])
+  })
+
+  it("keeps an early call as the token of unchanged code", async () => {
+    const scenario = scenarioWith({ app: sleeping(() => 500) }, available)
+    const result = await outsidePromises(() => run(scenario, { ...savedFor(scenario), faults: [] }))
+    await expect(holds(scenario, { token: tokenOfRun(result) as string, shrink: 0 })).rejects.toThrow("ECONNREFUSED")
+  })
 })
 
 describe("the report of a failed call", () => {
