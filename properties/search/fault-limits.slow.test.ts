@@ -4,22 +4,33 @@ import { describe, expect, it } from "vitest"
 import { runOfBatch } from "#search"
 import type { FaultOptions } from "#simulator/kit"
 import { faultLimitsOf, validateInput, withFaultLimits } from "#simulator/run"
-import { endOf, type FaultKind, faultGroups, faultKinds, faultShape, messageDelayOf } from "#simulator/world"
+import {
+  allKinds,
+  endOf,
+  explicitEndOf,
+  type FaultKind,
+  faultGroups,
+  faultKinds,
+  faultShape,
+  hasMessageDelay,
+} from "#simulator/world"
 import { runs } from "../support/thorough/scale.ts"
 import { responds, scenarioWith } from "./fault-limits.fixtures.ts"
 
 type Name = NonNullable<FaultOptions["include"]>[number]
 const names = fc.subarray([...Object.keys(faultKinds), ...Object.keys(faultGroups)] as Name[], { maxLength: 12 })
-const kindsIn = (list: readonly Name[]) => list.flatMap((name) => faultGroups[name as "node"] ?? name)
+const groups = { ...faultGroups, duplicate: ["duplicate", "twice"] as const }
+const kindsIn = (list: readonly Name[]) => list.flatMap((name) => groups[name as "node"] ?? name)
 const range = fc.tuple(fc.integer({ min: 1, max: 40_000 }), fc.constantFrom(1, 1, 3, 50))
 const duration = range.map(([max, ratio]) => ({ min: Math.ceil(max / ratio), max }))
 
 describe("the faults of a search", () => {
   it("have the allowed kinds and durations in every run, and end before the recovery phase", async () => {
-    const options = fc.record(
-      { include: names.filter((all) => !all.includes("twice")), exclude: names, duration },
-      { requiredKeys: [] },
-    )
+    const options = fc
+      .record({ include: names, exclude: names, duration }, { requiredKeys: [] })
+      .filter(({ include = allKinds, exclude = [] }) =>
+        kindsIn(include).some((kind) => !kindsIn(exclude).includes(kind)),
+      )
     const seen = new Set<FaultKind>()
     const property = fc.property(options, fc.boolean(), fc.boolean(), fc.nat(), (faults, isOwn, usesTcp, seed) => {
       const base = scenarioWith({ responds }, isOwn ? faults : undefined, usesTcp)
@@ -33,8 +44,8 @@ describe("the faults of a search", () => {
           seen.add(fault.kind)
           expect(kindsIn(faults.include ?? [fault.kind])).toContain(fault.kind)
           expect(kindsIn(faults.exclude ?? [])).not.toContain(fault.kind)
-          if (faults.duration === undefined || (faultShape(fault.kind).instant && fault.kind !== "late")) continue
-          const end = endOf(fault, input.calmAt) + messageDelayOf(fault)
+          if (faults.duration === undefined || (faultShape(fault.kind).instant && !hasMessageDelay(fault))) continue
+          const end = hasMessageDelay(fault) ? explicitEndOf(fault) : endOf(fault, input.calmAt)
           expect((end - fault.at) / 1000).toBeGreaterThanOrEqual(faults.duration.min)
           expect((end - fault.at) / 1000).toBeLessThanOrEqual(faults.duration.max)
           expect(end).toBeLessThanOrEqual(input.calmAt)

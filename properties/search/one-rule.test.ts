@@ -93,7 +93,12 @@ describe("an option that a search would ignore", () => {
       "--every burst --include node,clock,network",
       "injects no network fault",
     ],
-    [{ faults: { include: ["crash", "twice"] } }, "--include crash,twice", "no search generates the fault twice"],
+    [
+      { faults: { include: ["twice"], exclude: ["duplicate"] } },
+      "--include twice --exclude duplicate",
+      "leave no fault",
+    ],
+    [{ faults: { include: ["crash"], exclude: ["node"] } }, "--include crash --exclude node", "leave no fault"],
   ] as const)("is refused: %j", async (options, flags, line) => {
     await expect(holds(plain, options)).rejects.toThrow(line)
     expect(() => shake(plain, { ...search, ...options })).toThrow(line)

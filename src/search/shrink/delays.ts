@@ -1,10 +1,10 @@
 /** Shrinking passes for delayed messages. A search delays dozens of single messages, where a person would stall one link. */
 import { Kind } from "#simulator/kernel"
 import {
-  delaysOneMessage,
   endOf,
   type Fault,
   faultShape,
+  hasMessageDelay,
   linkEnds,
   messageDelayOf,
   parseMessageTarget,
@@ -66,18 +66,18 @@ export const mergeDelays = (reduction: Reduction): void => {
 }
 
 /**
- * Moves each `late` fault to the millisecond in which its message is sent. Other passes change that time, and the fault would
+ * Moves each `late` fault and each old duplicate to the millisecond in which its message is sent. Other passes change that time, and the fault would
  * still apply, but reports and fault budgets take its start as the start of the delay.
  */
 export const alignLateMessages = (reduction: Reduction): void => {
   const input = reduction.smallest
-  if (!input.faults.some(({ kind }) => delaysOneMessage(kind))) return
+  if (!input.faults.some(hasMessageDelay)) return
   const { trace, keyOf } = reduction.replay()
   const sentAt = new Map<string | undefined, number>()
   for (const { kind, at, n } of trace) if (kind === Kind.send && !sentAt.has(keyOf(n))) sentAt.set(keyOf(n), at)
   trace.release()
   const faults = input.faults.map((fault) => {
-    const at = delaysOneMessage(fault.kind) ? sentAt.get(parseMessageTarget(fault.target)?.key) : undefined
+    const at = hasMessageDelay(fault) ? sentAt.get(parseMessageTarget(fault.target)?.key) : undefined
     return at === undefined || at <= fault.at ? fault : { ...fault, at: Math.floor((at - 1) / 1000) * 1000 }
   })
   reduction.tryCandidate({ ...input, faults })

@@ -3,7 +3,7 @@
  * that would gain nothing is never run. Hypothesis orders its test cases for the same reason (MacIver and Donaldson, 2020).
  */
 import type { Input, Operation } from "#simulator/run"
-import { delaysOneMessage, endOf, faultShape } from "#simulator/world"
+import { endOf, faultShape, hasMessageDelay } from "#simulator/world"
 import {
   affectedNodes,
   clusterOf,
@@ -53,11 +53,11 @@ function* costsOf(context: ShrinkContext, input: Input): Generator<number | stri
   yield calls
   yield sum(operations, ({ client }) => client !== cluster.clients[0])
 
-  // The times. A `late` fault should begin just before its message, and not at a round time.
+  // The times. A fault with a delay should begin just before its message, and not at a round time.
   yield input.until
   yield sum(faults, (fault) => fault.for !== undefined)
   yield sum(operations, ({ at }) => (at === context.earliest ? 0 : 1 + precisionOf(at)))
-  yield sum(faults, ({ kind, at }) => (delaysOneMessage(kind) ? calmAt - at : precisionOf(at)))
+  yield sum(faults, (fault) => (hasMessageDelay(fault) ? calmAt - fault.at : precisionOf(fault.at)))
   yield sum(faults, (fault) => precisionOf(fault.for ?? 0))
   yield sum(faults, ({ kind, value = 0 }) => (faultShape(kind).unit === "micros" ? precisionOf(value) : 0))
 }

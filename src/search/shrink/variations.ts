@@ -6,7 +6,15 @@
  */
 import { Prng } from "#simulator/kernel"
 import type { Input, Operation } from "#simulator/run"
-import { endOf, type Fault, type FaultKind, faultShape, messageDelayOf, targetsOneMessage } from "#simulator/world"
+import {
+  endOf,
+  type Fault,
+  type FaultKind,
+  faultShape,
+  hasMessageDelay,
+  messageDelayOf,
+  targetsOneMessage,
+} from "#simulator/world"
 import { removeOperationsInPlace, removeUnneeded } from "./delta-debugging.ts"
 import { affectedNodes, type ClusterShape, clusterOf } from "./measures.ts"
 import { linesOf } from "./order.ts"
@@ -78,7 +86,7 @@ const scaleFault: Change = (input, around) =>
   withOneFault(input, around, (fault) => {
     const { unit, instant } = faultShape(fault.kind)
     const factor = around.prng.pick(scaleFactors)
-    const scalesDelay = unit === "micros" && (instant || around.prng.chance(0.5))
+    const scalesDelay = instant ? hasMessageDelay(fault) : unit === "micros" && around.prng.chance(0.5)
     if (scalesDelay) return { ...fault, value: Math.ceil(factor * (fault.value ?? 0)) }
     return instant ? moved(fault, around) : { ...fault, for: Math.ceil(factor * lengthOf(fault, around)) }
   })

@@ -15,6 +15,7 @@ import {
   endOf,
   type Fault,
   faultShape,
+  isOldDuplicate,
   linksOf,
   plannedLength,
   targetsNode,
@@ -159,12 +160,15 @@ export class FaultInjector {
     const recorded = toTraceValue(fault)
     const entry = simulation.trace.append(simulation.now, Kind.fault, 0, target?.index ?? -1, -1, number, -1, recorded)
     for (const node of this.#nodesOf(fault)) this.#countIfRunning(fault, node)
-    const undo = this.#apply(fault, target, entry)
+    const recordEnd = () =>
+      simulation.trace.append(simulation.now, Kind.heal, 0, target?.index ?? -1, -1, number, entry, recorded)
+    // An old duplicate disturbs its receiver long after the injection. Its end shows invariants that moment.
+    const undo = isOldDuplicate(fault)
+      ? this.#activate(fault, fault.target, recordEnd)
+      : this.#apply(fault, target, entry)
     const end = () => {
       if (!this.#active.delete(active)) return
-      if (!shape.instant) {
-        simulation.trace.append(simulation.now, Kind.heal, 0, target?.index ?? -1, -1, number, entry, recorded)
-      }
+      if (!shape.instant) recordEnd()
       undo()
     }
     const active = { fault, rank, until: Number.POSITIVE_INFINITY, end }
@@ -338,8 +342,8 @@ export class FaultInjector {
   }
 
   /** Applies a fault to the links of its target, or of a part of its target. */
-  #activate(fault: Fault, target = fault.target): () => void {
-    const active = this.#transport.faults.add({ ...fault, target }, this.#onEffect(fault))
+  #activate(fault: Fault, target = fault.target, onCopyDelivery?: () => void): () => void {
+    const active = this.#transport.faults.add({ ...fault, target }, this.#onEffect(fault), onCopyDelivery)
     return () => this.#transport.removeFault(active)
   }
 

@@ -40,7 +40,8 @@ export class RecentMessages {
   /** Notes the delivery or the drop of a message, if it is one of these. */
   end({ kind, n, at, detail }: Entry): void {
     const message = this.sent.get(n)
-    if (message === undefined) return
+    // The copy of a duplicated message says nothing about the latency of its link.
+    if (message === undefined || message.fate !== undefined) return
     // A response that its receiver no longer waits for has still crossed the network.
     const isLost = kind === Kind.drop && dropReasons[detail] !== "answer too late"
     message.fate = isLost ? "dropped" : "delivered"

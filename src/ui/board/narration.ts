@@ -2,7 +2,7 @@
 import { type Entry, Kind } from "#simulator/kernel"
 import type { BoardWatch } from "#simulator/kit"
 import { listed } from "#simulator/text"
-import { type Fault, faultShape, groupsOf } from "#simulator/world"
+import { type Fault, faultShape, groupsOf, isOldDuplicate } from "#simulator/world"
 import type { ObservedCluster } from "./cluster-state.ts"
 import { troublesOf } from "./health.ts"
 import { idsOf, type Member, serversIn } from "./members.ts"
@@ -63,6 +63,10 @@ const onFault = (cluster: CaptionedCluster, { at, index, value: fault }: Entry<t
 const onHeal = (cluster: CaptionedCluster, { at, value: fault }: Entry<typeof Kind.heal>): void => {
   const { faults, narration } = cluster.state
   const { family, process } = faultShape(fault.kind)
+  if (isOldDuplicate(fault)) {
+    cluster.say(`The copy arrives: ${labelOfFault(fault)}.`, "warn")
+    return
+  }
   // If another partition replaces this one, its caption stays.
   const isSuccessor = (other: Fault) => other.kind === "partition" && other.at === at
   if (fault.kind === "partition" && [...faults.values()].some(isSuccessor)) return

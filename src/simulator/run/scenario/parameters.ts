@@ -8,7 +8,7 @@ import type { Input } from "../input/input.ts"
 import { resolveSetup, targetsOf, validateDesignAndSize } from "../resolve.ts"
 import { drawValues } from "../sample-arbitrary.ts"
 import { applyConstraints, parametersOf, unmetConstraints } from "./constraints.ts"
-import { combineLimits, type FaultLimits, noLimits } from "./fault-limits.ts"
+import { combineLimits, expectSomeFault, type FaultLimits, noLimits } from "./fault-limits.ts"
 import type { Scenario } from "./scenario.ts"
 import { fitCalls, normaliseInput, StormArbitrary } from "./storm-arbitrary.ts"
 
@@ -131,6 +131,7 @@ export const withFaultLimits = (scenario: Scenario, limits: FaultLimits | undefi
   if (limits === undefined) return scenario
   const { inputs } = scenario
   const faultLimits = combineLimits(scenario.faultLimits ?? noLimits, limits)
+  expectSomeFault(faultLimits.excluded, scenario.name)
   return {
     ...scenario,
     faultLimits,
