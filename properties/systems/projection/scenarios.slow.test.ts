@@ -1,8 +1,11 @@
 /** The projection scenarios: each shows what it claims, and its metrics respond to its parameters. */
 import { describe, expect, it } from "vitest"
-import { type Input, run } from "#simulator/run"
+import { returns } from "#simulator/kit"
+import { collect, defineScenario, every, type Input, run } from "#simulator/run"
 import { Kind } from "#simulator/world"
 import { projection } from "#systems/projection"
+import { Calls } from "../../../src/systems/projection/algorithm/messages.ts"
+import { duplicateOf } from "../../support/old-duplicate.ts"
 import { faults, figure, playing, testFlawedScenarios, violated, withoutStacks } from "../play.ts"
 
 const { named, play } = playing("projection")
@@ -15,6 +18,19 @@ testFlawedScenarios(projection)
 const sized = (name: string, size: Input["size"]): Partial<Input> => ({
   size,
   core: projection.nodes({ ...named(name).parameters, ...size }).map(({ id }) => id),
+})
+
+it("a rebuild may be rejected while an old duplicate repeats another one after a restart", () => {
+  const item = { _tag: "add", payment: 0, product: 0, euros: 5, build: 2, currency: "EUR" } as const
+  const items = every(50, 10, (at) => ({ at, client: 1, call: item }), 200)
+  const rebuilds = [1000, 4020].map((at) => ({ at, client: 2, call: { _tag: "rebuild", view: 0 } as const }))
+  const script = { calls: [items, ...rebuilds], faults: "bounce:p1@2s", sorted: true, calmAt: 5000, until: 20_000 }
+  const scenario = defineScenario({ system: projection, parameters: { work: 10 }, script })
+  const input = scenario.script(1)
+  const copy = duplicateOf(run(scenario, input), "replay", 3000)
+  const result = run(scenario, { ...input, faults: [copy, ...input.faults] })
+  expect(collect(returns(Calls, "rebuild"), result).map(({ outcome }) => outcome._tag)).toEqual(["ok", "refused"])
+  expect(violated(result)).toEqual([])
 })
 
 describe("a view", () => {
