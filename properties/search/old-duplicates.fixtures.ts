@@ -24,14 +24,16 @@ export const register = (deduplicates: boolean) =>
             const seen = new Set<string>()
             let cell: number | null = null
             return {
-              write: ({ value }, { id }) =>
-                Effect.sync(() => {
-                  if (!seen.has(id)) cell = value
-                  if (deduplicates) seen.add(id)
-                }),
+              write: Effect.fn(function* ({ value }, { id }) {
+                if (!seen.has(id)) cell = value
+                if (deduplicates) seen.add(id)
+                // A prompt copy is queued before the original returns, and so cannot undo a later write.
+                yield* Effect.sleep(20)
+              }),
               read: () => Effect.sync(() => cell),
             }
           }),
+          { concurrency: 1 },
         ),
       },
     },
