@@ -9,6 +9,7 @@ import {
   type Metric,
   returns,
   successes,
+  type Watch,
 } from "#simulator/kit"
 import {
   Appended,
@@ -43,87 +44,121 @@ class Staleness {
 
 const micros = (all: readonly number[]) => all.map((millis) => millis * 1000)
 
-export const metrics: ComputedMetrics = (on, { nodes = 1, apply = 0 }) => {
-  const quorumOf = observeQuorums(on, nodes)
+/** By epoch: the node that has won its election. */
+const observeLeaders = (on: Watch["on"]): ReadonlyMap<number, string> => {
+  const leaders = new Map<number, string>()
+  on(facts(Elected), ({ epoch }, { node }) => void leaders.set(epoch, node))
+  return leaders
+}
 
-  // Clients
+/** How long replicas need to apply an entry. The backlog is reported only if applying takes time. */
+const lagMetrics = (on: Watch["on"], isApplySlow: boolean): ReturnType<ComputedMetrics> => {
+  /** By epoch and LSN: when the primary appended the entry. */
+  const appended = new Map<string, { readonly lsn: number; readonly time: number }>()
+  /** The last applied LSN of each node. */
+  const applied = new Map<string, number>()
+  const leaders = observeLeaders(on)
+  const lags: number[] = []
+  let longestBacklog = 0
+  on(facts(Appended), ({ lsn, epoch, author }, { node, time }) => {
+    longestBacklog = Math.max(longestBacklog, lsn - (applied.get(node) ?? 0))
+    if (author === node) appended.set(`${epoch}/${lsn}`, { lsn, time })
+  })
+  // Entries that are replayed after a restart do not count as backlog.
+  on(facts(Recovered), (fact, { node }) => void applied.set(node, lastRecovered(fact)))
+  on(facts(SnapshotInstalled), ({ lsn }, { node }) => void applied.set(node, lsn))
+  on(facts(SnapshotTaken), ({ lsn }) => {
+    for (const [position, entry] of appended) if (entry.lsn <= lsn - explainedEntries) appended.delete(position)
+  })
+  on(facts(Applied), ({ lsn, epoch }, { node, time }) => {
+    applied.set(node, Math.max(lsn, applied.get(node) ?? 0))
+    const since = appended.get(`${epoch}/${lsn}`)?.time
+    if (since !== undefined && leaders.get(epoch) !== node) lags.push(time - since)
+  })
+  return () => [
+    ...latencyPercentiles("replica lag", micros(lags)),
+    ...(isApplySlow ? [{ name: "longest backlog", value: longestBacklog, unit: "entries to apply" }] : []),
+  ]
+}
 
-  const begun = new Map<string, { readonly time: number; readonly newest: ReadonlyMap<string, LogPosition> }>()
+/** The fewest disks that had a write when it was acknowledged. */
+const durabilityMetrics = (on: Watch["on"], nodes: number): ReturnType<ComputedMetrics> => {
+  /** The last synced LSN of each node. */
+  const disks = new Map<string, number>()
+  let fewest: number | undefined
+  on(facts(Recovered), (fact, { node }) => void disks.set(node, lastRecovered(fact)))
+  on(facts(Synced), ({ lsn }, { node }) => void disks.set(node, lsn))
+  on(facts(Truncated), ({ lsn }, { node }) => void disks.set(node, Math.min(lsn, disks.get(node) ?? 0)))
+  on(successes(Calls), ({ response: { wrote } }) => {
+    if (wrote === undefined) return
+    fewest = Math.min(fewest ?? nodes, [...disks.values()].filter((lsn) => lsn >= wrote.lsn).length)
+  })
+  return () =>
+    fewest === undefined
+      ? []
+      : [{ name: "acknowledged writes on disk", value: fewest, unit: `of ${nodes} nodes at least` }]
+}
+
+const stalenessMetrics = (on: Watch["on"]): ReturnType<ComputedMetrics> => {
   /** The newest acknowledged version of each key. `own` has the same for each client's own writes. */
   const newest = new Map<string, LogPosition>()
   const own = new Map<string, LogPosition>()
+  /** By pending call: the versions that it must see. For a read, they are the newest ones when it began. */
+  const required = new Map<string, ReadonlyMap<string, LogPosition>>()
   const [ofOthers, ofOwn] = [new Staleness(), new Staleness()]
-  const logs = new ObservedLogs()
-  const acknowledged = new AcknowledgedWrites<{ readonly time: number }>(on, logs)
-  let outage = 0
-  /** The last synced LSN of each node. */
-  const disks = new Map<string, number>()
-  let fewestDisks = nodes
-  on(calls(Calls), ({ id, call }, { time }) => {
-    begun.set(id, { time, newest: call._tag === "read" ? new Map(newest) : newest })
-  })
-  on(successes(Calls), ({ id, call, response }, { node, time }) => {
-    const known = begun.get(id)?.newest
+  on(calls(Calls), ({ id, call }) => void required.set(id, call._tag === "read" ? new Map(newest) : newest))
+  on(successes(Calls), ({ id, call, response: { wrote, saw } }, { node }) => {
     const key = keyName(call.key)
     const session = `${node} ${key}`
-    const { wrote, saw } = response
     if (wrote !== undefined) {
-      fewestDisks = Math.min(fewestDisks, [...disks.values()].filter((lsn) => lsn >= wrote.lsn).length)
-      const before = acknowledged.recent.at(-1)
-      if (before !== undefined && wrote.epoch > before.epoch) outage = Math.max(outage, time - before.time)
-      acknowledged.recent.push({ ...wrote, request: id, time })
       const last = newest.get(key)
       if (last === undefined || isBefore(last, wrote)) newest.set(key, wrote)
       own.set(session, wrote)
     }
     if (saw === undefined) return
     const written = own.get(session)
-    const fresh = known?.get(key)
+    const fresh = required.get(id)?.get(key)
     if (written !== undefined) ofOwn.add(isBefore(saw, written))
     else if (fresh !== undefined) ofOthers.add(isBefore(saw, fresh))
   })
-  on(returns(Calls), ({ id }) => void begun.delete(id))
+  on(returns(Calls), ({ id }) => void required.delete(id))
+  return () => [...ofOthers.metric("stale reads of others' writes"), ...ofOwn.metric("stale reads of one's own write")]
+}
 
-  // Nodes
+const snapshotMetrics = (on: Watch["on"]): ReturnType<ComputedMetrics> => {
+  let [taken, installed] = [0, 0]
+  on(facts(SnapshotTaken), () => void taken++)
+  on(facts(SnapshotInstalled), () => void installed++)
+  return () => {
+    if (taken === 0) return []
+    return [
+      { name: "snapshots taken", value: taken, unit: "" },
+      { name: "snapshots installed", value: installed, unit: "" },
+    ]
+  }
+}
 
-  const appended = new Map<string, { readonly lsn: number; readonly time: number }>()
-  const snapshots = { taken: 0, installed: 0 }
-  const lags: number[] = []
-  /** The last applied LSN of each node. */
-  const applied = new Map<string, number>()
-  let longestBacklog = 0
-  const leaders = new Map<number, string>()
+/** The acknowledged writes that failovers have lost (RPO), and the longest wait for a write across one (RTO). */
+const failoverMetrics = (on: Watch["on"], nodes: number): ReturnType<ComputedMetrics> => {
+  const quorumOf = observeQuorums(on, nodes)
+  const logs = new ObservedLogs()
+  const acknowledged = new AcknowledgedWrites<{ readonly time: number }>(on, logs)
+  on(logChanges, (fact, { node }) => logs.update(node, fact))
+
+  let outage = 0
+  on(successes(Calls), ({ id, response: { wrote } }, { time }) => {
+    if (wrote === undefined) return
+    const before = acknowledged.recent.at(-1)
+    if (before !== undefined && wrote.epoch > before.epoch) outage = Math.max(outage, time - before.time)
+    acknowledged.recent.push({ ...wrote, request: id, time })
+  })
+
+  const leaders = observeLeaders(on)
   const followers = new Map<string, Set<string>>()
   /** The last epoch that a majority has followed. */
   let latest = 0
   let failovers = 0
   const lost = new Set<string>()
-  on(logChanges, (fact, { node }) => logs.update(node, fact))
-  on(facts(Appended), ({ lsn, epoch, author }, { node, time }) => {
-    longestBacklog = Math.max(longestBacklog, lsn - (applied.get(node) ?? 0))
-    if (author === node) appended.set(`${epoch}/${lsn}`, { lsn, time })
-  })
-  on(facts(Recovered), (fact, { node }) => {
-    disks.set(node, lastRecovered(fact))
-    // Entries that are replayed after a restart do not count as backlog.
-    applied.set(node, lastRecovered(fact))
-  })
-  on(facts(SnapshotTaken), ({ lsn }) => {
-    snapshots.taken++
-    for (const [position, entry] of appended) if (entry.lsn <= lsn - explainedEntries) appended.delete(position)
-  })
-  on(facts(SnapshotInstalled), ({ lsn }, { node }) => {
-    snapshots.installed++
-    applied.set(node, lsn)
-  })
-  on(facts(Synced), ({ lsn }, { node }) => void disks.set(node, lsn))
-  on(facts(Truncated), ({ lsn }, { node }) => void disks.set(node, Math.min(lsn, disks.get(node) ?? 0)))
-  on(facts(Applied), ({ lsn, epoch }, { node, time }) => {
-    applied.set(node, Math.max(lsn, applied.get(node) ?? 0))
-    const since = appended.get(`${epoch}/${lsn}`)?.time
-    if (since !== undefined && leaders.get(epoch) !== node) lags.push(time - since)
-  })
-  on(facts(Elected), ({ epoch }, { node }) => void leaders.set(epoch, node))
   on(facts(Followed), ({ epoch, primary }, { node }) => {
     const leadership = `${epoch} ${primary}`
     const all = (followers.get(leadership) ?? new Set([primary])).add(node)
@@ -137,26 +172,23 @@ export const metrics: ComputedMetrics = (on, { nodes = 1, apply = 0 }) => {
     latest = epoch
   })
 
-  return () => [
-    ...latencyPercentiles("replica lag", micros(lags)),
-    ...(apply === 0 ? [] : [{ name: "longest backlog", value: longestBacklog, unit: "entries to apply" }]),
-    ...(acknowledged.size === 0
-      ? []
-      : [{ name: "acknowledged writes on disk", value: fewestDisks, unit: `of ${nodes} nodes at least` }]),
-    ...ofOthers.metric("stale reads of others' writes"),
-    ...ofOwn.metric("stale reads of one's own write"),
-    ...(snapshots.taken === 0
-      ? []
-      : [
-          { name: "snapshots taken", value: snapshots.taken, unit: "" },
-          { name: "snapshots installed", value: snapshots.installed, unit: "" },
-        ]),
-    ...(failovers === 0
-      ? []
-      : [
-          { name: "failovers", value: failovers, unit: "" },
-          { name: "RPO", value: lost.size, unit: "acknowledged writes lost" },
-          ...(outage === 0 ? [] : [{ name: "RTO", value: hundredths(outage), unit: "ms" }]),
-        ]),
+  return () => {
+    if (failovers === 0) return []
+    return [
+      { name: "failovers", value: failovers, unit: "" },
+      { name: "RPO", value: lost.size, unit: "acknowledged writes lost" },
+      ...(outage === 0 ? [] : [{ name: "RTO", value: hundredths(outage), unit: "ms" }]),
+    ]
+  }
+}
+
+export const metrics: ComputedMetrics = (on, { nodes = 1, apply = 0 }) => {
+  const groups = [
+    lagMetrics(on, apply > 0),
+    durabilityMetrics(on, nodes),
+    stalenessMetrics(on),
+    snapshotMetrics(on),
+    failoverMetrics(on, nodes),
   ]
+  return () => groups.flatMap((read) => read())
 }
