@@ -1,6 +1,7 @@
 /** The metrics of a run: the load on each shard, and the cost of each resharding. */
 
-import { type ComputedMetrics, deliveries, facts, hundredths, isFailed, type Metric } from "#simulator/kit"
+import { sumAll } from "effect/Number"
+import { type ComputedMetrics, deliveries, facts, hundredths, isFailed, type Metric, type Watch } from "#simulator/kit"
 import { everyKey, shardOf } from "../algorithm/config.ts"
 import { Moved, Published, Shed, Stored } from "../algorithm/facts.ts"
 import { placementOf } from "../algorithm/host.ts"
@@ -29,32 +30,15 @@ const metricsOf = ({ from, to, keys, moved, donors, duration }: Reshard): readon
   ]
 }
 
-export const metrics: ComputedMetrics = (on) => {
-  /** The number of requests that reached each shard. */
-  const requests = new Map<string, number>()
-  let [misrouted, shed] = [0, 0]
-  on(deliveries, ({ message }, { node }) => {
-    if (isFailed(message) && (message.error as { readonly _tag?: string })._tag === "WrongShard") misrouted++
-    if (keyOf(message) !== undefined) requests.set(shardOf(node), (requests.get(shardOf(node)) ?? 0) + 1)
-  })
-  on(facts(Shed), () => void shed++)
+const metric = (name: string, value: number, unit: string): Metric => ({ name, value: hundredths(value), unit })
 
+/** The share of the largest of some counts, in percent. */
+const largestShare = (counts: readonly number[]): number => (Math.max(...counts) * 100) / sumAll(counts)
+
+/** The cost of each reshard, and the balance of the latest layout. */
+const reshardMetrics = (on: Watch["on"]): ReturnType<ComputedMetrics> => {
   const keysStored = new Set<string>()
-  /** The value of each counter of likes. */
-  const counts = new Map<string, number>()
-  let inboxWrites = 0
-  /** For each inbox, the sum of its sequence numbers, which every new post raises. */
-  const inboxes = new Map<string, number>()
-  on(facts(Stored), ({ key, content }) => {
-    keysStored.add(key)
-    if (content._tag === "count") counts.set(key, Math.max(counts.get(key) ?? 0, content.count))
-    if (content._tag !== "inbox") return
-    const progress = content.entries.reduce((sum, { seq }) => sum + seq, 0)
-    if (progress <= (inboxes.get(key) ?? 0)) return
-    inboxWrites++
-    inboxes.set(key, progress)
-  })
-
+  on(facts(Stored), ({ key }) => void keysStored.add(key))
   const reshards: Reshard[] = []
   let epoch = 0
   let ratio: number | undefined
@@ -79,23 +63,60 @@ export const metrics: ComputedMetrics = (on) => {
       current.moved.add(key)
     }
   })
+  return () => [
+    ...reshards.flatMap(metricsOf),
+    ...(ratio === undefined ? [] : [metric("largest share over the mean", ratio, "×")]),
+  ]
+}
 
+/** How the requests are spread over the shards, and how many were misrouted or shed. */
+const requestMetrics = (on: Watch["on"]): ReturnType<ComputedMetrics> => {
+  /** The number of requests that reached each shard. */
+  const requests = new Map<string, number>()
+  let [misrouted, shed] = [0, 0]
+  on(deliveries, ({ message }, { node }) => {
+    if (isFailed(message) && (message.error as { readonly _tag?: string })._tag === "WrongShard") misrouted++
+    if (keyOf(message) !== undefined) requests.set(shardOf(node), (requests.get(shardOf(node)) ?? 0) + 1)
+  })
+  on(facts(Shed), () => void shed++)
   return () => {
-    const all = reshards.flatMap(metricsOf)
-    const add = (name: string, value: number, unit: string) => all.push({ name, value: hundredths(value), unit })
-    if (ratio !== undefined) add("largest share over the mean", ratio, "×")
+    const all: Metric[] = []
     const served = [...requests.values()]
-    const sum = served.reduce((total, each) => total + each, 0)
-    if (sum > 0) {
-      add("requests to the busiest shard", (Math.max(...served) * 100) / sum, "%")
-      add("requests to shards", sum, "messages")
+    if (served.length > 0) {
+      all.push(metric("requests to the busiest shard", largestShare(served), "%"))
+      all.push(metric("requests to shards", sumAll(served), "messages"))
     }
-    add("requests with a stale map", misrouted, "messages")
-    if (shed > 0) add("requests shed", shed, "messages")
-    const likes = [...counts.values()]
-    const liked = likes.reduce((total, each) => total + each, 0)
-    if (liked > 0) add("likes on the busiest counter", (Math.max(...likes) * 100) / liked, "%")
-    if (inboxWrites > 0) add("writes to inboxes", inboxWrites, "writes")
+    all.push(metric("requests with a stale map", misrouted, "messages"))
+    if (shed > 0) all.push(metric("requests shed", shed, "messages"))
     return all
   }
+}
+
+/** The writes that a popular key causes: likes on one counter, and posts to many inboxes. */
+const contentMetrics = (on: Watch["on"]): ReturnType<ComputedMetrics> => {
+  /** The value of each counter of likes. */
+  const counts = new Map<string, number>()
+  let inboxWrites = 0
+  /** For each inbox, the sum of its sequence numbers, which every new post raises. */
+  const inboxes = new Map<string, number>()
+  on(facts(Stored), ({ key, content }) => {
+    if (content._tag === "count") counts.set(key, Math.max(counts.get(key) ?? 0, content.count))
+    if (content._tag !== "inbox") return
+    const progress = content.entries.reduce((sum, { seq }) => sum + seq, 0)
+    if (progress <= (inboxes.get(key) ?? 0)) return
+    inboxWrites++
+    inboxes.set(key, progress)
+  })
+  return () => {
+    const likes = [...counts.values()]
+    return [
+      ...(sumAll(likes) > 0 ? [metric("likes on the busiest counter", largestShare(likes), "%")] : []),
+      ...(inboxWrites > 0 ? [metric("writes to inboxes", inboxWrites, "writes")] : []),
+    ]
+  }
+}
+
+export const metrics: ComputedMetrics = (on) => {
+  const groups = [reshardMetrics(on), requestMetrics(on), contentMetrics(on)]
+  return () => groups.flatMap((read) => read())
 }
