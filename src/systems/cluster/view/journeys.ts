@@ -131,9 +131,9 @@ class Journeys {
 
   /** Ends the journey of a confirmed order once every view has it that is not away. */
   noteShown(id: string): void {
-    const { isIn, isAway } = this.orders
-    const waiting = views.filter((view) => !isIn(view, id))
-    if (this.get(id)?.status !== "confirmed" || waiting.length === views.length || !waiting.every(isAway)) return
+    const waiting = views.filter((view) => !this.orders.isIn(view, id))
+    const areAllAway = waiting.every((view) => this.orders.isAway(view))
+    if (this.get(id)?.status !== "confirmed" || waiting.length === views.length || !areAllAway) return
     this.pass(id, { _tag: "shown", views: views.length - waiting.length }, { isOver: true })
   }
 

@@ -45,6 +45,22 @@ type Caption = Partial<Omit<Milestone, "at">>
 
 const inSeconds = (millis: number): string => `${(millis / 1000).toFixed(1)} s`
 
+type Named<Name extends MilestoneName> = Extract<OrderMilestone, { readonly _tag: Name }>
+
+const captionOfFirstCopy = (id: string, { region, confirmsFirst }: Named<"stored">): Caption => {
+  const onTimeline: Caption = { label: `stored in ${region}`, colour: "plain", drop: 3 }
+  if (confirmsFirst) return onTimeline
+  return { ...onTimeline, sentence: `Only ${region} has ${id} so far, so its shard does not confirm it yet.` }
+}
+
+const captionOfSecondCopy = (id: string, { shard, confirmsFirst, isAfterFault }: Named<"copied">): Caption => {
+  const onTimeline: Caption = { label: "in 2 regions", colour: "ok" }
+  if (isAfterFault) return { ...onTimeline, sentence: `2 regions now have ${id}.` }
+  const steps = confirmsFirst ? "confirms it, and then copies it" : "and copies it"
+  const sentence = `The primary of ${shard} logs ${id}, ${steps} to the other regions.`
+  return { ...onTimeline, sentence, column: 2 }
+}
+
 const captionOfFault = (outage: Outage | undefined): Caption => {
   if (outage === undefined)
     return { label: "a fault", colour: "warn", sentence: "A fault begins before the order is safe." }
@@ -76,20 +92,10 @@ export const captionOf = (id: string, milestone: OrderMilestone): Caption => {
     }
     case "sharded":
       return { sentence: `The gateway hashes ${id}, and the hash ring picks its shard, ${milestone.shard}.`, column: 1 }
-    case "stored": {
-      const { region, confirmsFirst } = milestone
-      const onTimeline: Caption = { label: `stored in ${region}`, colour: "plain", drop: 3 }
-      if (confirmsFirst) return onTimeline
-      return { ...onTimeline, sentence: `Only ${region} has ${id} so far, so its shard does not confirm it yet.` }
-    }
-    case "copied": {
-      const { shard, confirmsFirst, isAfterFault } = milestone
-      const onTimeline: Caption = { label: "in 2 regions", colour: "ok" }
-      if (isAfterFault) return { ...onTimeline, sentence: `2 regions now have ${id}.` }
-      const steps = confirmsFirst ? "confirms it, and then copies it" : "and copies it"
-      const sentence = `The primary of ${shard} logs ${id}, ${steps} to the other regions.`
-      return { ...onTimeline, sentence, column: 2 }
-    }
+    case "stored":
+      return captionOfFirstCopy(id, milestone)
+    case "copied":
+      return captionOfSecondCopy(id, milestone)
     case "confirmed": {
       const { regions } = milestone
       const sentence = `The customer reads "${id} is confirmed". The order is on disk in ${plural(regions, "region")}.`
