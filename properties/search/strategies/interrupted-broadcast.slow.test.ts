@@ -98,6 +98,7 @@ describe("best-effort broadcast", () => {
       "sender crashes after it has sent “deliver #1” to r1, and before it sends “deliver #1” to r2",
     )
     expect(text).toMatch(/never sent: deliver #1 ─*╳①/)
+    expect(text).not.toContain("never arrives")
   })
 
   it("blames the crash that has interrupted the sender, and not a later one before the message would have arrived", () => {

@@ -7,6 +7,9 @@ import type { Fault } from "#simulator/world"
 import { FaultAttribution } from "./fault-attribution.ts"
 import { nodeIdOf } from "./nodes.ts"
 
+/** Whether an entry drops a message that a crash has kept from being sent. */
+export const isUnsent = ({ kind, detail }: Entry): boolean => kind === Kind.drop && dropReasons[detail] === "unsent"
+
 /** Names the receivers of one message: `“commit 7” to n1 and n2`. */
 const toReceivers = (result: RunResult, text: string, sends: readonly Entry[]): string =>
   `“${text}” to ${listed([...new Set(sends.map(({ peer }) => nodeIdOf(result, peer)))])}`
@@ -20,7 +23,7 @@ export const describeInterruption = (result: RunResult, fault: Fault): string | 
   const { trace } = result
   const attribution = new FaultAttribution(result)
   const unsent = trace
-    .filter((entry) => entry.kind === Kind.drop && dropReasons[entry.detail] === "unsent")
+    .filter(isUnsent)
     .filter((drop) => attribution.behind(drop).some(({ id }) => id === fault.id))
     .map(({ cause }) => trace.entry(cause))
   const [first] = unsent

@@ -5,6 +5,7 @@ import { assert, isTcpUpkeep } from "#simulator/kit"
 import { formatInstant } from "#simulator/run"
 import { MessageKind } from "#simulator/world"
 import { segmentOf } from "../connections.ts"
+import { isUnsent } from "../interrupted-sends.ts"
 import { nodeIdOf } from "../nodes.ts"
 import { isOutage, type RunSteps, sideOf } from "../steps.ts"
 import { type Clue, type ClueContext, isOngoing, minSeries, seenByInvariant } from "./clue.ts"
@@ -121,8 +122,9 @@ class Requests {
   #describeLast(sent: Entry): Sentence {
     const entry = this.#fateOf(sent)
     const request = `${this.#steps.quote(sent)} to ${this.#id(sent.peer)}`
+    const loss = isUnsent(entry) ? "is never sent" : "never arrives"
     const start = this.#steps.isLost(entry)
-      ? `${request} never arrives, and`
+      ? `${request} ${loss}, and`
       : `After ${request} at ${formatInstant(sent.at)} ms,`
     return { entry, what: `${start} ${this.#id(sent.node)} sends no further request`, isQuiet: true }
   }
