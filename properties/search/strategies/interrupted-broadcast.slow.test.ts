@@ -1,7 +1,18 @@
 /** Over reliable channels, a search crashes a sender between two sends. That must break best-effort broadcast, and no correct system. */
 import { Effect, Schema } from "effect"
 import { Rpc, RpcGroup } from "effect/rpc"
-import { client, defineSystem, Events, eventually, facts, record, Storage, serve } from "snowglobe"
+import {
+  client,
+  defineSystem,
+  Events,
+  eventually,
+  facts,
+  Invariant,
+  record,
+  Storage,
+  serve,
+  withInvariants,
+} from "snowglobe"
 import { notify } from "snowglobe/protocol"
 import { describe, expect, it } from "vitest"
 import { inputOfBatch, shake } from "#search"
@@ -20,7 +31,7 @@ const reliableChannels: FaultOptions = { exclude: ["message-loss", "duplicate"] 
 interface Variant {
   readonly relays?: boolean
   /** What the sender does right after its broadcast. Both receivers must get each message for which it has done that. */
-  readonly next?: "record" | "store" | "respond" | "respond later"
+  readonly next?: "record" | "store" | "respond" | "respond later" | "nothing"
   readonly faults?: FaultOptions
 }
 
@@ -30,6 +41,7 @@ const broadcast = ({ relays = false, next, faults = reliableChannels }: Variant)
     record: facts(Sent).map(({ id }) => id),
     store: Events.stored(Published).map(({ value }) => value),
     respond: Events.successes(Work, "work").map(({ id }) => id),
+    nothing: Events.sentRequests(Deliver).map(({ request }) => request.id),
     "respond later": Events.successes(Work, "work").map(({ id }) => id),
   }
   const due = next === undefined ? facts(Delivered).map(({ id }) => id) : ids[next]
@@ -122,10 +134,21 @@ it.each<[string, Variant]>([
   expect(shake(scenario, { seed: 1, numRuns: 200 })).toMatchObject({ verdict: "holds" })
 })
 
+it("a search takes back no message that an invariant has seen being sent", () => {
+  expect(shake(broadcast({ next: "nothing" }), { seed: 1, numRuns: 200 })).toMatchObject({ verdict: "holds" })
+})
+
+it("the invariant available does not prevent such a crash", () => {
+  const { system } = broadcast({})
+  const checked = withInvariants(system, { available: Invariant.available("Calls succeed.", Work) })
+  expect(inputsOf(scenarioOf(checked)).some(interruptionsIn)).toBe(true)
+})
+
 it("a run has at most one such crash, and none if messages may be lost or nodes may not crash", () => {
   const most = (faults: FaultOptions) => Math.max(...inputsOf(broadcast({ relays: true, faults })).map(interruptionsIn))
   expect(most(reliableChannels)).toBe(1)
   expect(most({ include: ["crash"] })).toBe(1)
+  expect(most({ include: ["bounce"] })).toBe(1)
   expect(most({})).toBe(0)
   expect(most({ exclude: ["message-loss", "power-loss"] })).toBe(0)
 })

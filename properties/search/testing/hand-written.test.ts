@@ -44,6 +44,11 @@ it.for(allKinds)("generates the kind %s, or says that the system does not tolera
   }
 })
 
+it("gives the copy of a message no delay, which could outlast until", () => {
+  const twice = anyFault(replication, { kinds: ["twice"], targets: ["n1->n2#ce6c5a57"], until: 100 })
+  return fc.assert(fc.property(twice, (fault) => !("value" in fault)))
+})
+
 it("a failed property shrinks its faults, and prints the command for the shrunk run", async () => {
   const schedule = faultSchedule(replication, { kinds: ["pause", "crash"], until: 1000 })
   const property = fc.property(

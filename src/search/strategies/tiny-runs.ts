@@ -48,8 +48,8 @@ export const partialBroadcasts = (run: Run, prng: Prng, broadcasts: Set<string>)
   let step = { name: "", missed: [] as readonly string[], isLost: false }
   let toRestart: string[] = []
   let toInterrupt: string | undefined
-  // One crash is within the assumptions of any protocol that allows crashes.
-  let mayInterrupt = run.scenario.faultLimits?.excluded.includes("drop") === true
+  // One crash is within the assumptions of any protocol that allows crashes. But it takes sends back, which an invariant may have seen.
+  let mayInterrupt = run.scenario.faultLimits?.excluded.includes("drop") === true && !run.checksSends
 
   /** A crash of a sender that loses its last messages, if the scenario allows one. */
   const interruption = (id: string, target: string): readonly Fault[] => {
