@@ -1,5 +1,5 @@
 /** The metrics of a run: the lag and throughput of each view, and the state of the analytical store and the catalogue. */
-import { type ComputedMetrics, facts, latencyPercentiles, type Metric, successes, toMillis } from "#simulator/kit"
+import { combineMetrics, facts, latencyPercentiles, type MetricGroup, successes, toMillis } from "#simulator/kit"
 import { Captured, EventAppended, everyFact, ProductSaved, Reported } from "../algorithm/facts.ts"
 import { Calls } from "../algorithm/messages.ts"
 
@@ -26,7 +26,7 @@ class Lag {
     this.#lastApplied = now
   }
 
-  metrics(view: string): readonly Metric[] {
+  metrics(view: string) {
     if (this.lags.length === 0) return []
     const micros = this.lags.map((lag) => lag * 1000)
     const throughput = Math.round((this.#backlogged * 1000 * 10) / this.#busy) / 10
@@ -34,12 +34,12 @@ class Lag {
       ...latencyPercentiles(`${view}: lag`, micros),
       { name: `${view}: longest lag`, value: toMillis(Math.max(...micros)), unit: "ms" },
       { name: `${view}: most behind`, value: this.maxBacklog, unit: "events" },
-      ...(this.#busy === 0 ? [] : [{ name: `${view}: throughput`, value: throughput, unit: "events/s" }]),
+      this.#busy !== 0 && { name: `${view}: throughput`, value: throughput, unit: "events/s" },
     ]
   }
 }
 
-const viewMetrics: ComputedMetrics = (on) => {
+const viewMetrics: MetricGroup = (on) => {
   const views = new Map<string, Lag>()
   const appendedAt: number[] = []
   on(everyFact, (fact, { time }) => {
@@ -57,13 +57,12 @@ const viewMetrics: ComputedMetrics = (on) => {
   return () => [...views].flatMap(([view, lag]) => lag.metrics(view))
 }
 
-const extensionMetrics: ComputedMetrics = (on) => {
+const extensionMetrics: MetricGroup = (on) => {
   let [captured, valuesPerRow, compared, mismatches] = [0, 0, 0, 0]
   const [oldLabels, newLabels] = [new Map<string, string>(), new Map<string, string>()]
-  on(
-    facts(EventAppended),
-    ({ event: { stream, body } }) => void (body._tag === "labelled" && oldLabels.set(stream, body.label)),
-  )
+  on(facts(EventAppended), ({ event: { stream, body } }) => {
+    if (body._tag === "labelled") oldLabels.set(stream, body.label)
+  })
   on(facts(ProductSaved), ({ product, state }) => void newLabels.set(product, state.label))
   on(facts(Captured), () => void captured++)
   on(facts(Reported), ({ rows, read }) => {
@@ -77,15 +76,12 @@ const extensionMetrics: ComputedMetrics = (on) => {
     const differing = [...oldLabels].filter(([product, label]) => newLabels.get(product) !== label).length
     const percent = Math.round((mismatches * 1000) / Math.max(1, compared)) / 10
     return [
-      ...(captured === 0 ? [] : [{ name: "rows in the analytical store", value: captured, unit: "rows" }]),
-      ...(valuesPerRow === 0 ? [] : [{ name: "read for a row of a report", value: valuesPerRow, unit: "values" }]),
-      ...(newLabels.size === 0 ? [] : [{ name: "products that differ", value: differing, unit: "products" }]),
-      ...(compared === 0 ? [] : [{ name: "compared reads that differ", value: percent, unit: "%" }]),
+      captured !== 0 && { name: "rows in the analytical store", value: captured, unit: "rows" },
+      valuesPerRow !== 0 && { name: "read for a row of a report", value: valuesPerRow, unit: "values" },
+      newLabels.size !== 0 && { name: "products that differ", value: differing, unit: "products" },
+      compared !== 0 && { name: "compared reads that differ", value: percent, unit: "%" },
     ]
   }
 }
 
-export const metrics: ComputedMetrics = (...args) => {
-  const groups = [viewMetrics(...args), extensionMetrics(...args)]
-  return () => groups.flatMap((compute) => compute())
-}
+export const metrics = combineMetrics(viewMetrics, extensionMetrics)

@@ -1,13 +1,15 @@
 /** The metrics of a replicated log: replication lag, stale reads, and the data loss (RPO) and outage (RTO) of failovers. */
 import { isBefore, type LogPosition } from "#simulator/consistency"
 import {
-  type ComputedMetrics,
   calls,
+  combineMetrics,
+  counter,
+  entryOf,
   facts,
-  hundredths,
   latencyPercentiles,
-  type Metric,
+  type MetricGroup,
   returns,
+  rounded,
   successes,
   type Watch,
 } from "#simulator/kit"
@@ -27,20 +29,9 @@ import { Calls, keyName } from "../algorithm/messages.ts"
 import { AcknowledgedWrites, explainedEntries, logChanges, ObservedLogs } from "../invariants/observed-logs.ts"
 import { observeQuorums } from "../invariants/quorums.ts"
 
-/** Counts reads, and those that returned a version older than an acknowledged write. */
-class Staleness {
-  reads = 0
-  stale = 0
-
-  add(isStale: boolean): void {
-    this.reads++
-    if (isStale) this.stale++
-  }
-
-  metric(name: string): readonly Metric[] {
-    return this.reads === 0 ? [] : [{ name, value: hundredths((this.stale * 100) / this.reads), unit: "%" }]
-  }
-}
+/** The share of the reads that returned a version older than an acknowledged write. */
+const staleShare = (writes: string, { fresh, stale }: { readonly fresh: number; readonly stale: number }) =>
+  fresh + stale > 0 && rounded(`stale reads of ${writes}`, (stale * 100) / (fresh + stale), "%")
 
 const micros = (all: readonly number[]) => all.map((millis) => millis * 1000)
 
@@ -52,7 +43,7 @@ const observeLeaders = (on: Watch["on"]): ReadonlyMap<number, string> => {
 }
 
 /** How long replicas need to apply an entry. The backlog is reported only if applying takes time. */
-const lagMetrics = (on: Watch["on"], isApplySlow: boolean): ReturnType<ComputedMetrics> => {
+const lagMetrics: MetricGroup = (on, { apply = 0 }) => {
   /** By epoch and LSN: when the primary appended the entry. */
   const appended = new Map<string, { readonly lsn: number; readonly time: number }>()
   /** The last applied LSN of each node. */
@@ -77,12 +68,12 @@ const lagMetrics = (on: Watch["on"], isApplySlow: boolean): ReturnType<ComputedM
   })
   return () => [
     ...latencyPercentiles("replica lag", micros(lags)),
-    ...(isApplySlow ? [{ name: "longest backlog", value: longestBacklog, unit: "entries to apply" }] : []),
+    apply > 0 && rounded("longest backlog", longestBacklog, "entries to apply"),
   ]
 }
 
 /** The fewest disks that had a write when it was acknowledged. */
-const durabilityMetrics = (on: Watch["on"], nodes: number): ReturnType<ComputedMetrics> => {
+const durabilityMetrics: MetricGroup = (on, { nodes = 1 }) => {
   /** The last synced LSN of each node. */
   const disks = new Map<string, number>()
   let fewest: number | undefined
@@ -93,19 +84,16 @@ const durabilityMetrics = (on: Watch["on"], nodes: number): ReturnType<ComputedM
     if (wrote === undefined) return
     fewest = Math.min(fewest ?? nodes, [...disks.values()].filter((lsn) => lsn >= wrote.lsn).length)
   })
-  return () =>
-    fewest === undefined
-      ? []
-      : [{ name: "acknowledged writes on disk", value: fewest, unit: `of ${nodes} nodes at least` }]
+  return () => [fewest !== undefined && rounded("acknowledged writes on disk", fewest, `of ${nodes} nodes at least`)]
 }
 
-const stalenessMetrics = (on: Watch["on"]): ReturnType<ComputedMetrics> => {
+const stalenessMetrics: MetricGroup = (on) => {
   /** The newest acknowledged version of each key. `own` has the same for each client's own writes. */
   const newest = new Map<string, LogPosition>()
   const own = new Map<string, LogPosition>()
   /** By pending call: the versions that it must see. For a read, they are the newest ones when it began. */
   const required = new Map<string, ReadonlyMap<string, LogPosition>>()
-  const [ofOthers, ofOwn] = [new Staleness(), new Staleness()]
+  const reads = { own: { fresh: 0, stale: 0 }, others: { fresh: 0, stale: 0 } }
   on(calls(Calls), ({ id, call }) => void required.set(id, call._tag === "read" ? new Map(newest) : newest))
   on(successes(Calls), ({ id, call, response: { wrote, saw } }, { node }) => {
     const key = keyName(call.key)
@@ -116,30 +104,21 @@ const stalenessMetrics = (on: Watch["on"]): ReturnType<ComputedMetrics> => {
       own.set(session, wrote)
     }
     if (saw === undefined) return
-    const written = own.get(session)
-    const fresh = required.get(id)?.get(key)
-    if (written !== undefined) ofOwn.add(isBefore(saw, written))
-    else if (fresh !== undefined) ofOthers.add(isBefore(saw, fresh))
+    const expected = own.get(session) ?? required.get(id)?.get(key)
+    const counts = own.has(session) ? reads.own : reads.others
+    if (expected !== undefined) counts[isBefore(saw, expected) ? "stale" : "fresh"]++
   })
   on(returns(Calls), ({ id }) => void required.delete(id))
-  return () => [...ofOthers.metric("stale reads of others' writes"), ...ofOwn.metric("stale reads of one's own write")]
+  return () => [staleShare("others' writes", reads.others), staleShare("one's own write", reads.own)]
 }
 
-const snapshotMetrics = (on: Watch["on"]): ReturnType<ComputedMetrics> => {
-  let [taken, installed] = [0, 0]
-  on(facts(SnapshotTaken), () => void taken++)
-  on(facts(SnapshotInstalled), () => void installed++)
-  return () => {
-    if (taken === 0) return []
-    return [
-      { name: "snapshots taken", value: taken, unit: "" },
-      { name: "snapshots installed", value: installed, unit: "" },
-    ]
-  }
+const snapshotMetrics: MetricGroup = (on) => {
+  const [taken, installed] = [counter(on, facts(SnapshotTaken)), counter(on, facts(SnapshotInstalled))]
+  return () => (taken() > 0 ? [rounded("snapshots taken", taken()), rounded("snapshots installed", installed())] : [])
 }
 
 /** The acknowledged writes that failovers have lost (RPO), and the longest wait for a write across one (RTO). */
-const failoverMetrics = (on: Watch["on"], nodes: number): ReturnType<ComputedMetrics> => {
+const failoverMetrics: MetricGroup = (on, { nodes = 1 }) => {
   const quorumOf = observeQuorums(on, nodes)
   const logs = new ObservedLogs()
   const acknowledged = new AcknowledgedWrites<{ readonly time: number }>(on, logs)
@@ -160,9 +139,7 @@ const failoverMetrics = (on: Watch["on"], nodes: number): ReturnType<ComputedMet
   let failovers = 0
   const lost = new Set<string>()
   on(facts(Followed), ({ epoch, primary }, { node }) => {
-    const leadership = `${epoch} ${primary}`
-    const all = (followers.get(leadership) ?? new Set([primary])).add(node)
-    followers.set(leadership, all)
+    const all = entryOf(followers, `${epoch} ${primary}`, new Set([primary])).add(node)
     const leader = leaders.get(epoch)
     if (!quorumOf(primary).isMetBy(all) || epoch <= latest || leader === undefined) return
     if (latest > 0) {
@@ -177,18 +154,9 @@ const failoverMetrics = (on: Watch["on"], nodes: number): ReturnType<ComputedMet
     return [
       { name: "failovers", value: failovers, unit: "" },
       { name: "RPO", value: lost.size, unit: "acknowledged writes lost" },
-      ...(outage === 0 ? [] : [{ name: "RTO", value: hundredths(outage), unit: "ms" }]),
+      outage !== 0 && rounded("RTO", outage, "ms"),
     ]
   }
 }
 
-export const metrics: ComputedMetrics = (on, { nodes = 1, apply = 0 }) => {
-  const groups = [
-    lagMetrics(on, apply > 0),
-    durabilityMetrics(on, nodes),
-    stalenessMetrics(on),
-    snapshotMetrics(on),
-    failoverMetrics(on, nodes),
-  ]
-  return () => groups.flatMap((read) => read())
-}
+export const metrics = combineMetrics(lagMetrics, durabilityMetrics, stalenessMetrics, snapshotMetrics, failoverMetrics)

@@ -1,7 +1,6 @@
 /** The metrics of a run: the load on each shard, and the cost of each resharding. */
-
 import { sumAll } from "effect/Number"
-import { type ComputedMetrics, deliveries, facts, hundredths, isFailed, type Metric, type Watch } from "#simulator/kit"
+import { combineMetrics, deliveries, facts, isFailed, type MetricGroup, rounded } from "#simulator/kit"
 import { everyKey, shardOf } from "../algorithm/config.ts"
 import { Moved, Published, Shed, Stored } from "../algorithm/facts.ts"
 import { placementOf } from "../algorithm/host.ts"
@@ -21,22 +20,17 @@ interface Reshard {
   duration: number | undefined
 }
 
-const metricsOf = ({ from, to, keys, moved, donors, duration }: Reshard): readonly Metric[] => {
-  const name = `${from} to ${to}`
-  return [
-    { name: `${name}: keys moved`, value: hundredths((moved.size * 100) / Math.max(1, keys)), unit: "%" },
-    { name: `${name}: donors`, value: donors.size, unit: "shards" },
-    ...(duration === undefined ? [] : [{ name: `${name}: took`, value: hundredths(duration), unit: "ms" }]),
-  ]
-}
-
-const metric = (name: string, value: number, unit: string): Metric => ({ name, value: hundredths(value), unit })
+const metricsOf = ({ from, to, keys, moved, donors, duration }: Reshard) => [
+  rounded(`${from} to ${to}: keys moved`, (moved.size * 100) / Math.max(1, keys), "%"),
+  rounded(`${from} to ${to}: donors`, donors.size, "shards"),
+  duration !== undefined && rounded(`${from} to ${to}: took`, duration, "ms"),
+]
 
 /** The share of the largest of some counts, in percent. */
 const largestShare = (counts: readonly number[]): number => (Math.max(...counts) * 100) / sumAll(counts)
 
 /** The cost of each reshard, and the balance of the latest layout. */
-const reshardMetrics = (on: Watch["on"]): ReturnType<ComputedMetrics> => {
+const reshardMetrics: MetricGroup = (on) => {
   const keysStored = new Set<string>()
   on(facts(Stored), ({ key }) => void keysStored.add(key))
   const reshards: Reshard[] = []
@@ -65,12 +59,12 @@ const reshardMetrics = (on: Watch["on"]): ReturnType<ComputedMetrics> => {
   })
   return () => [
     ...reshards.flatMap(metricsOf),
-    ...(ratio === undefined ? [] : [metric("largest share over the mean", ratio, "×")]),
+    ratio !== undefined && rounded("largest share over the mean", ratio, "×"),
   ]
 }
 
 /** How the requests are spread over the shards, and how many were misrouted or shed. */
-const requestMetrics = (on: Watch["on"]): ReturnType<ComputedMetrics> => {
+const requestMetrics: MetricGroup = (on) => {
   /** The number of requests that reached each shard. */
   const requests = new Map<string, number>()
   let [misrouted, shed] = [0, 0]
@@ -80,20 +74,18 @@ const requestMetrics = (on: Watch["on"]): ReturnType<ComputedMetrics> => {
   })
   on(facts(Shed), () => void shed++)
   return () => {
-    const all: Metric[] = []
     const served = [...requests.values()]
-    if (served.length > 0) {
-      all.push(metric("requests to the busiest shard", largestShare(served), "%"))
-      all.push(metric("requests to shards", sumAll(served), "messages"))
-    }
-    all.push(metric("requests with a stale map", misrouted, "messages"))
-    if (shed > 0) all.push(metric("requests shed", shed, "messages"))
-    return all
+    return [
+      served.length > 0 && rounded("requests to the busiest shard", largestShare(served), "%"),
+      served.length > 0 && rounded("requests to shards", sumAll(served), "messages"),
+      rounded("requests with a stale map", misrouted, "messages"),
+      shed > 0 && rounded("requests shed", shed, "messages"),
+    ]
   }
 }
 
 /** The writes that a popular key causes: likes on one counter, and posts to many inboxes. */
-const contentMetrics = (on: Watch["on"]): ReturnType<ComputedMetrics> => {
+const contentMetrics: MetricGroup = (on) => {
   /** The value of each counter of likes. */
   const counts = new Map<string, number>()
   let inboxWrites = 0
@@ -110,13 +102,10 @@ const contentMetrics = (on: Watch["on"]): ReturnType<ComputedMetrics> => {
   return () => {
     const likes = [...counts.values()]
     return [
-      ...(sumAll(likes) > 0 ? [metric("likes on the busiest counter", largestShare(likes), "%")] : []),
-      ...(inboxWrites > 0 ? [metric("writes to inboxes", inboxWrites, "writes")] : []),
+      sumAll(likes) > 0 && rounded("likes on the busiest counter", largestShare(likes), "%"),
+      inboxWrites > 0 && rounded("writes to inboxes", inboxWrites, "writes"),
     ]
   }
 }
 
-export const metrics: ComputedMetrics = (on) => {
-  const groups = [reshardMetrics(on), requestMetrics(on), contentMetrics(on)]
-  return () => groups.flatMap((read) => read())
-}
+export const metrics = combineMetrics(reshardMetrics, requestMetrics, contentMetrics)
