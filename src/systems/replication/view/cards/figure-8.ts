@@ -1,9 +1,9 @@
 /** The card of the scenario about Figure 8 of the Raft paper. */
 import { facts, successes } from "#simulator/kit"
-import { type CardSpec, type Label, logs, mark, prose, type Recording } from "#simulator/run"
-import { Elected, type EntryId, Truncated } from "../../algorithm/facts.ts"
+import { type CardSpec, mark, prose, type Recording } from "#simulator/run"
+import { Elected, Truncated } from "../../algorithm/facts.ts"
 import { Calls } from "../../algorithm/messages.ts"
-import { entry, logsAt, replicasOf } from "./basics.ts"
+import { logsWithEpochs } from "./basics.ts"
 
 /** The first acknowledgement, which is that of w1, and the elections before and after it. */
 const stagesOf = (run: Recording) => {
@@ -20,20 +20,10 @@ export const figure8: CardSpec = {
     const { at, after } = stagesOf(run)
     const toneOf = (request: string) => {
       if (request === "w1") return "ok"
-      if (request === "") return "dim"
       return isFix ? "plain" : "bad"
     }
-    const cell = ({ request, epoch }: EntryId) => entry(`${request || "no-op"} e${epoch}`, toneOf(request))
     // With `commit=own-epoch`, every log starts with the no-op entry of epoch 1.
-    const logsOf = (title: string, time: number, roles: Readonly<Record<string, Label>>) =>
-      logs(
-        { title, first: run.uses("commit=own-epoch") ? 2 : 1, columns: 3 },
-        replicasOf(run).map((name) => ({
-          name,
-          role: roles[name] ?? mark("replica", "dim"),
-          entries: logsAt(run, time).of(name).entries().map(cell),
-        })),
-      )
+    const logsOf = logsWithEpochs(run, { first: run.uses("commit=own-epoch") ? 2 : 1, columns: 3 }, toneOf)
     return [
       logsOf("logs when w1 is acknowledged (e = epoch)", at, {
         n1: mark("primary", "plain", 2),

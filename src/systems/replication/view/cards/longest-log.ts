@@ -1,9 +1,9 @@
 /** The card of the scenario about Raft's election restriction. */
 import { facts, successes } from "#simulator/kit"
-import { type CardSpec, type Label, logs, mark, prose, type Recording } from "#simulator/run"
-import { Appended, Elected, type EntryId, Truncated } from "../../algorithm/facts.ts"
+import { type CardSpec, mark, prose, type Recording } from "#simulator/run"
+import { Appended, Elected, Truncated } from "../../algorithm/facts.ts"
 import { Calls } from "../../algorithm/messages.ts"
-import { entry, logsAt, replicasOf } from "./basics.ts"
+import { logsWithEpochs } from "./basics.ts"
 
 /** The write that n1 misses while it is partitioned. */
 const missed = "w5"
@@ -24,20 +24,10 @@ export const longestLog: CardSpec = {
     const { at, before, after, repairedAt } = stagesOf(run)
     const toneOf = (request: string) => {
       if (request === missed) return "ok"
-      if (request === "") return "dim"
       return isFix || request === "w1" ? "plain" : "bad"
     }
-    const cell = ({ request, epoch }: EntryId) => entry(`${request || "no-op"} e${epoch}`, toneOf(request))
     // Every log starts with the no-op entry of epoch 1.
-    const logsOf = (title: string, time: number, roles: Readonly<Record<string, Label>>) =>
-      logs(
-        { title, first: 2, columns: 4 },
-        replicasOf(run).map((name) => ({
-          name,
-          role: roles[name] ?? mark("replica", "dim"),
-          entries: logsAt(run, time).of(name).entries().map(cell),
-        })),
-      )
+    const logsOf = logsWithEpochs(run, { first: 2, columns: 4 }, toneOf)
     return [
       logsOf(`logs when ${missed} is acknowledged (e = epoch)`, at, {
         n1: mark("partitioned", "warn", 1),
