@@ -4,6 +4,7 @@
  */
 import { isManual } from "#simulator/consistency"
 import {
+  BoardObserver,
   type BoardWatch,
   calls,
   deliveries,
@@ -64,18 +65,10 @@ const timeOf = ({ passed, milestones }: Progress, name: MilestoneName): number =
   milestones[passed.indexOf(name)]?.at ?? Number.NaN
 
 /** The journeys of the recent and of the lost orders, and the one that the board follows. */
-class Journeys {
-  readonly watch: BoardWatch
-  readonly orders: Orders
-  readonly #byId: Map<string, Progress>
-  readonly #state: { followed: string }
-
-  constructor(watch: BoardWatch, orders: Orders) {
-    this.watch = watch
-    this.orders = orders
-    this.#byId = watch.keep(new Map())
-    this.#state = watch.keep({ followed: "" })
-  }
+class Journeys extends BoardObserver<Orders> {
+  readonly orders = this.application
+  readonly #byId = this.watch.keep(new Map<string, Progress>())
+  readonly #state = this.watch.keep({ followed: "" })
 
   /** The journey of an order, by default of the one that the board follows. */
   get(id = this.#state.followed): Progress | undefined {
@@ -95,7 +88,7 @@ class Journeys {
   }
 
   cityOf(customer: string): string {
-    return cityNameAt(this.watch.cluster.nodes("client").indexOf(customer))
+    return cityNameAt(this.cluster.nodes("client").indexOf(customer))
   }
 
   /** Starts the journey of a new order, and forgets the oldest ones. */
@@ -121,11 +114,9 @@ class Journeys {
   pass(id: string, milestone: OrderMilestone, change: Partial<Progress> = {}): void {
     const journey = this.get(id)
     if (journey === undefined || journey.passed.includes(milestone._tag)) return
-    const shown = { at: this.watch.cluster.now, colour: "strong", ...captionOf(id, milestone) } as const
-    const [milestones, passed] = [
-      [...journey.milestones, shown],
-      [...journey.passed, milestone._tag],
-    ]
+    const shown = { at: this.cluster.now, colour: "strong", ...captionOf(id, milestone) } as const
+    const milestones = [...journey.milestones, shown]
+    const passed = [...journey.passed, milestone._tag]
     this.#byId.set(id, Object.freeze({ ...journey, ...change, milestones, passed }))
   }
 
@@ -189,12 +180,8 @@ const observeConfirmation = (journeys: Journeys): void =>
     const journey = journeys.get(id)
     if (journey === undefined) return
     if (outcome._tag !== "ok") {
-      journeys.pass(
-        id,
-        { _tag: "failed", waited: time - timeOf(journey, "placed") },
-        { status: "failed", isOver: true },
-      )
-      return
+      const waited = time - timeOf(journey, "placed")
+      return journeys.pass(id, { _tag: "failed", waited }, { status: "failed", isOver: true })
     }
     const regions = journeys.orders.copies.holdersOf(id).length
     journeys.pass(id, { _tag: "confirmed", regions }, { status: "confirmed" })
@@ -306,9 +293,8 @@ export const observeJourneys = (watch: BoardWatch, orders: Orders): Tracker => {
     isStalledSince: (millis) => {
       const recent = journeys.all
       const isNew = (journey: Progress) => timeOf(journey, "placed") >= millis
-      return (
-        recent.some(({ id }) => !confirmed.has(id)) && !recent.some((each) => isNew(each) && confirmed.has(each.id))
-      )
+      const isConfirmed = ({ id }: Progress) => confirmed.has(id)
+      return !recent.every(isConfirmed) && !recent.filter(isNew).some(isConfirmed)
     },
     lost: () => [...lost.keys()].filter((id) => confirmed.has(id)),
   }

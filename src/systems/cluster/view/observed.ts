@@ -8,6 +8,7 @@ import {
   type BoardWatch,
   type Colour,
   facts,
+  keepByNode,
   plural,
   requests,
   sentRequests,
@@ -32,7 +33,8 @@ const subjectOf = (group: readonly string[], leader: string): string => {
   return group === Ring.coordinators ? "the shard map" : `the shard ${Ring.shardOf(leader)}`
 }
 
-const narrate = ({ on, keep, say, cluster, parameters }: BoardWatch, isOnRing: (node: string) => boolean): void => {
+export const narrate = (state: ObservedCluster): void => {
+  const { on, keep, say, cluster, parameters } = state.watch
   const said = keep(new Map<string, string>())
   /** Several replicas report the same event, and a restarted one reports it again. */
   const sayOnce = (topic: string, text: string, colour: Colour) => {
@@ -46,28 +48,23 @@ const narrate = ({ on, keep, say, cluster, parameters }: BoardWatch, isOnRing: (
     const group = replicaGroups(parameters).find((each) => each.includes(node)) ?? []
     const what = subjectOf(group, node)
     // The board does not show a spare shard.
-    const isSpare = cluster.nodes("shard").includes(node) && !isOnRing(node)
+    const isSpare = cluster.nodes("shard").includes(node) && !state.ring.shards.includes(Ring.shardOf(node))
     if (epoch > 1 && !isSpare) say(`${regionOf(node)} takes the lead of ${what}.`, "ok")
   })
   on(facts(StateChanged), ({ id, group, to }) => {
-    if (to === "dead")
-      sayOnce(
-        `${id} ${group}`,
-        `${id} becomes a dead letter, so the queue stops delivering it to ${regionOf(group)}.`,
-        "warn",
-      )
+    if (to !== "dead") return
+    const text = `${id} becomes a dead letter, so the queue stops delivering it to ${regionOf(group)}.`
+    sayOnce(`${id} ${group}`, text, "warn")
   })
   on(facts(Queue.Rejected), ({ id }, { node }) => {
     if (cluster.isLeader(node))
       sayOnce(id, "The queue fills up, and starts to reject new orders for all views.", "warn")
   })
-  const viewIn = (view: string) => `The view in ${regionOf(view)}`
-  on(facts(Cqrs.Lost), ({ view }) =>
-    say(`${viewIn(view)} has lost its disk, and starts a rebuild from the shards.`, "warn"),
-  )
-  on(facts(Cqrs.CaughtUp), ({ view }) =>
-    say(`${viewIn(view)} finishes its rebuild, and starts to serve pages again.`, "ok"),
-  )
+  on(facts(Cqrs.Lost, Cqrs.CaughtUp), ({ _tag, view }) => {
+    const name = `The view in ${regionOf(view)}`
+    if (_tag === "Lost") say(`${name} has lost its disk, and starts a rebuild from the shards.`, "warn")
+    else say(`${name} finishes its rebuild, and starts to serve pages again.`, "ok")
+  })
 }
 
 /** The shards of the newest map that any coordinator has published, and the epochs in which its latest change began and ended. */
@@ -86,12 +83,11 @@ const observeRing = ({ on, keep, say, parameters }: BoardWatch) => {
 }
 
 /** By gateway: the latest orders that it has received. */
-const observeGateways = ({ on, keep }: BoardWatch): ReadonlyMap<string, readonly string[]> => {
-  const routed = keep(new Map<string, readonly string[]>())
-  on(requests(GatewayRpcs, "place"), ({ request: { id } }, { node }) => {
+const observeGateways = (watch: BoardWatch): ReadonlyMap<string, readonly string[]> => {
+  const routed = keepByNode<readonly string[]>(watch, starts)
+  watch.on(requests(GatewayRpcs, "place"), ({ request: { id } }, { node }) => {
     routed.set(node, [...(routed.get(node) ?? []).filter((each) => each !== id), id].slice(-recentOrders))
   })
-  on(starts, (_, { node }) => void routed.delete(node))
   return routed
 }
 
@@ -112,7 +108,7 @@ const observeCustomers = ({ on, keep }: BoardWatch) => {
   return { records, attempts }
 }
 
-/** The cluster at the latest entry of the trace. A `row` is the index of a region, and of the city beside it. */
+/** The cluster at the latest entry of the trace. A `regionIndex` is also that of the city beside the region. */
 export class ObservedCluster extends BoardObserver {
   /** The number of messages at which the queue of a view rejects more, if it is bounded. */
   readonly queueLimit = this.watch.design.full === "reject" ? this.watch.parameters.depth : undefined
@@ -121,34 +117,21 @@ export class ObservedCluster extends BoardObserver {
   readonly tracker = observeJourneys(this.watch, this.orders)
   readonly routed = observeGateways(this.watch)
   readonly roleOf = observeRoles(this.watch, replicaGroups(this.watch.parameters))
-  readonly #ring = observeRing(this.watch)
+  /** During a resharding, its `shards` include those that join or leave. */
+  readonly ring = observeRing(this.watch)
   readonly #customers = observeCustomers(this.watch)
 
-  constructor(watch: BoardWatch) {
-    super(watch)
-    narrate(watch, (node) => this.isOnRing(node))
-  }
-
-  /** The shards on the ring. During a resharding, they include those that join or leave. */
-  get shards(): readonly string[] {
-    return this.#ring.shards
-  }
-
   get isResharding(): boolean {
-    return this.#ring.announced > this.#ring.settled
+    return this.ring.announced > this.ring.settled
   }
 
-  isOnRing(node: string): boolean {
-    return this.shards.includes(Ring.shardOf(node))
-  }
-
-  nodesIn(row: number, role: string): readonly string[] {
-    return this.cluster.nodes(role).filter((_, nth) => nth % regions.length === row)
+  nodesIn(regionIndex: number, role: string): readonly string[] {
+    return this.cluster.nodes(role).filter((_, nth) => nth % regions.length === regionIndex)
   }
 
   /** The node of a role that every region has once. */
-  nodeIn(row: number, role: string): string {
-    const [node] = this.nodesIn(row, role)
+  nodeIn(regionIndex: number, role: string): string {
+    const [node] = this.nodesIn(regionIndex, role)
     assert(node !== undefined, `every region has a ${role}`)
     return node
   }
@@ -161,14 +144,9 @@ export class ObservedCluster extends BoardObserver {
     return this.roleOf(node) === "leader" && this.cluster.isUp(node)
   }
 
-  /** Whether a node is up, and most gateways can reach it. */
-  isReachable(node: string): boolean {
-    return this.cluster.isUp(node) && gateways.filter((gateway) => this.cluster.isCut(gateway, node)).length < 2
-  }
-
   /** The regions to which DNS has last sent the customers of a city. */
-  routesOf(row: number): readonly { readonly region: string; readonly isReached: boolean }[] {
-    return this.nodesIn(row, "client").flatMap((customer) => {
+  routesOf(regionIndex: number): readonly { readonly region: string; readonly isReached: boolean }[] {
+    return this.nodesIn(regionIndex, "client").flatMap((customer) => {
       const record = this.#customers.records.get(customer)
       const gateway = record && gateways[regions.indexOf(record.region)]
       if (record === undefined || gateway === undefined) return []

@@ -8,15 +8,19 @@ import {
   type Box,
   bold,
   chip,
+  droppable,
+  type Flow,
   ifRoom,
-  type LiveBoard,
   line,
   longOrShort,
+  spacer,
   span,
   type TextSpan,
+  termsOf,
+  textRow,
 } from "#simulator/kit"
 import { formatValues } from "../invariants/observations.ts"
-import { type Call, type CopyState, type Hint, ObservedStore, type ReadResult } from "./observed.ts"
+import { type Call, type CopyState, type Hint, narrateRepairs, ObservedStore, type ReadResult } from "./observed.ts"
 import type { Quorum } from "./quorums.ts"
 
 // The box of a client
@@ -80,7 +84,7 @@ const responsesRow = (store: ObservedStore, { key, members }: Quorum): BoardRow 
 const coordinatorRow = (store: ObservedStore, client: string, quorum: Quorum): BoardRow => {
   const { key, coordinator, members, size, isWritingBack } = quorum
   const call = store.callOf(client)
-  const warning = (long: string, short: string) => line(span(longOrShort(long, short), "warn"))
+  const warning = (long: string, short: string) => textRow(longOrShort(long, short), "warn")
 
   // Without this, a stale read would stand beside replicas that are all up to date.
   if (call.result?._tag === "read" && call.result.isStale) {
@@ -94,19 +98,19 @@ const coordinatorRow = (store: ObservedStore, client: string, quorum: Quorum): B
   // The quorum is that of the coordinator, whose response may be slow or lost.
   if (call.result === undefined && members.size >= size && isWarning(store.cluster.client(client).status))
     return warning(`no response from ${coordinator} yet`, `awaits ${coordinator}`)
-  return line(span(longOrShort(`coordinator: ${coordinator}`, `via ${coordinator}`), "dim"))
+  return textRow(longOrShort(`coordinator: ${coordinator}`, `via ${coordinator}`), "dim")
 }
 
 const clientBox = (store: ObservedStore, id: string): Box => {
   const quorum = store.quorums.get(id)
   // The blank rows keep the box at its later height.
-  if (quorum === undefined) return { id, rows: [line(span("no call yet", "dim")), {}, { drop: 1 }, { drop: 2 }] }
+  if (quorum === undefined) return { id, rows: [textRow("no call yet", "dim"), {}, droppable(1, {}), droppable(2, {})] }
   const call = store.callOf(id)
   const rows = [
     resultRow(call) ?? pendingRow(call, quorum, store.cluster.client(id).status),
     quorumRow(call, quorum),
-    { ...responsesRow(store, quorum), drop: 1 },
-    { ...coordinatorRow(store, id, quorum), drop: 2 },
+    droppable(1, responsesRow(store, quorum)),
+    droppable(2, coordinatorRow(store, id, quorum)),
   ]
   return { id, rows }
 }
@@ -142,7 +146,7 @@ const hintRow = (store: ObservedStore, { holder, owner, key }: Hint): BoardRow =
 /** "suspects n1 n2" */
 const suspectsRow = (store: ObservedStore, node: string): BoardRow => {
   const suspects = [...(store.suspects.get(node) ?? [])].sort()
-  if (suspects.length === 0) return line(span(ifRoom("suspects no node"), "dim"))
+  if (suspects.length === 0) return textRow(ifRoom("suspects no node"), "dim")
   return line(span("suspects ", "dim"), span(suspects.join(" "), "warn"))
 }
 
@@ -152,9 +156,9 @@ const nodeBox = (store: ObservedStore, id: string): Box => {
     ...owned.map((key) => copyRow(store, id, key)),
     ...store.hintsOn(id).map((hint) => hintRow(store, hint)),
   ]
-  if (list.length === 0) list.push(line(span("no hints", "dim")))
-  if (store.cluster.isUp(id)) list.push({ ...suspectsRow(store, id), drop: 1 })
-  return { id, note: owned.length > 0 ? `owns ${owned[0]}` : "stand-in", rows: [{ drop: 3 }, { list, lines: 4 }] }
+  if (list.length === 0) list.push(textRow("no hints", "dim"))
+  if (store.cluster.isUp(id)) list.push(droppable(1, suspectsRow(store, id)))
+  return { id, note: owned.length > 0 ? `owns ${owned[0]}` : "stand-in", rows: [spacer, { list, lines: 4 }] }
 }
 
 // The whole board
@@ -162,11 +166,7 @@ const nodeBox = (store: ObservedStore, id: string): Box => {
 /** "3 replicas of x = 2 up to date + 1 stale" */
 const tally = (store: ObservedStore): BoardTally => {
   const states = store.keys.flatMap((key) => store.ownersOf(key).map((owner) => store.stateOf(owner, key)))
-  const count = (state: string) => states.filter((each) => each === state).length
-  return {
-    of: longOrShort(`replicas of ${store.keys.join(" and ")}`, "replicas"),
-    terms: Object.entries(copyStates).map(([state, term]) => ({ ...term, count: count(state) })),
-  }
+  return { of: longOrShort(`replicas of ${store.keys.join(" and ")}`, "replicas"), terms: termsOf(states, copyStates) }
 }
 
 const draw = (store: ObservedStore): Board => {
@@ -195,7 +195,7 @@ const draw = (store: ObservedStore): Board => {
 }
 
 /** Reads, writes and hints are drawn as dots on the wires. */
-const flow: LiveBoard["flow"] = ({ _tag }) => {
+const flow: Flow = ({ _tag }) => {
   if (_tag === "read" || _tag === "fetch") return {}
   if (_tag === "write" || _tag === "store") return { colour: "accent" }
   return _tag === "hint" ? { colour: "info" } : undefined
@@ -203,5 +203,6 @@ const flow: LiveBoard["flow"] = ({ _tag }) => {
 
 export const board: BoardSpec = (watch) => {
   const store = new ObservedStore(watch)
+  narrateRepairs(watch)
   return { crossing: 120, flow, draw: () => draw(store) }
 }

@@ -7,6 +7,7 @@ import {
   entryOf,
   exits,
   facts,
+  keepByNode,
   plural,
   returns,
   sentRequests,
@@ -71,10 +72,9 @@ const observeKeys = ({ on, keep }: BoardWatch): ReadonlySet<string> => {
 }
 
 /** By node: the members that its failure detector suspects. */
-const observeSuspects = ({ on, keep }: BoardWatch): ReadonlyMap<string, ReadonlySet<string>> => {
-  const suspects = keep(new Map<string, Set<string>>())
-  on(exits, (_, { node }) => void suspects.delete(node))
-  on(facts(Detected), ({ member, status }, { node }) => {
+const observeSuspects = (watch: BoardWatch): ReadonlyMap<string, ReadonlySet<string>> => {
+  const suspects = keepByNode<Set<string>>(watch, exits)
+  watch.on(facts(Detected), ({ member, status }, { node }) => {
     if (status === "alive") suspects.get(node)?.delete(member)
     else entryOf(suspects, node, new Set()).add(member)
   })
@@ -100,6 +100,9 @@ const observeHints = ({ on, keep, say }: BoardWatch) => {
   })
   return (node: string): readonly Hint[] => [...hints.values()].filter(({ holder }) => holder === node)
 }
+
+export const narrateRepairs = ({ on, say }: BoardWatch): void =>
+  on(facts(Repaired), ({ key, from }, { node }) => say(`Anti-entropy repairs ${key} on ${node}, from ${from}.`, "ok"))
 
 /** Completes the sentence "c1's write of x …" for a call that has failed. */
 const failureOf = ({ r, w }: ObservedStore, { kind, sent }: Call, quorum: Quorum | undefined): string => {
@@ -168,14 +171,8 @@ export class ObservedStore extends BoardObserver {
   readonly quorums = observeQuorums(this.watch)
   readonly suspects = observeSuspects(this.watch)
   readonly hintsOn = observeHints(this.watch)
+  /** It reads all of the above, so it comes last. */
   readonly callOf = observeCalls(this.watch, this)
-
-  constructor(watch: BoardWatch) {
-    super(watch)
-    watch.on(facts(Repaired), ({ key, from }, { node }) => {
-      watch.say(`Anti-entropy repairs ${key} on ${node}, from ${from}.`, "ok")
-    })
-  }
 
   /** The keys to draw: the main one, and any other that has reached a disk. */
   get keys(): readonly [main: string, ...others: string[]] {

@@ -11,17 +11,23 @@ import {
   bold,
   type Colour,
   type ColouredShare,
+  droppable,
+  type Flow,
   hueOf,
   ifRoom,
   type LiveBoard,
   line,
   longOrShort,
+  percentRow,
   plural,
+  spacer,
   span,
+  termsOf,
+  textRow,
 } from "#simulator/kit"
 import { parametersOf } from "../algorithm/config.ts"
 import type { Answer } from "../algorithm/messages.ts"
-import { type CachedRecord, ObservedDns, type User, type UserState } from "./observed.ts"
+import { type CachedRecord, ObservedDns, type User } from "./observed.ts"
 import { observeSite, type Site } from "./site.ts"
 
 const abbreviated = (region: string): string => region.replace("southeast", "se")
@@ -71,7 +77,7 @@ const cacheRow = (dns: ObservedDns, records: readonly CachedRecord[]): BoardRow 
   const stale = records.filter(({ subnet, region }) => dns.isDead(subnet, region))
   const last = stale.at(-1)
   if (last === undefined)
-    return line(span(longOrShort(plural(records.length, "cached record"), `${records.length} cached`), "dim"))
+    return textRow(longOrShort(plural(records.length, "cached record"), `${records.length} cached`), "dim")
   const count = `${stale.length} stale`
   const seconds = Math.ceil((last.until - dns.cluster.now) / 1000)
   return line(bold(longOrShort(`${count}, up to ${seconds} s`, `${count}, ${seconds} s`, count), "bad"))
@@ -80,7 +86,7 @@ const cacheRow = (dns: ObservedDns, records: readonly CachedRecord[]): BoardRow 
 const resolverBox = (dns: ObservedDns, id: string): Box => {
   const records = dns.recordsOf(id)
   const levels = records.map((record) => recordBar(dns, record))
-  return { id, rows: [{ levels, lines: 2, drop: 1 }, cacheRow(dns, records)] }
+  return { id, rows: [droppable(1, { levels, lines: 2 }), cacheRow(dns, records)] }
 }
 
 // The box of a city
@@ -102,15 +108,15 @@ const serviceRow = (dns: ObservedDns, users: readonly User[]): BoardRow => {
 
   const count = served.length
   const [region, ...others] = new Set(served.map((user) => user.region))
-  if (region === undefined || others.length > 0) return line(span(`${count} served`, "dim"))
+  if (region === undefined || others.length > 0) return textRow(`${count} served`, "dim")
   const text = longOrShort(`${count} served by ${region}`, `${count} → ${region}`, `${count} → ${abbreviated(region)}`)
-  return line(span(text, hueOfRegion(dns, region)))
+  return textRow(text, hueOfRegion(dns, region))
 }
 
 const cityBox = (dns: ObservedDns, id: string, users: readonly User[]): Box => {
   const own = users.filter(({ city }) => city === id)
   const cells = own.map((user) => userCell(dns, user))
-  return { id, rows: [{ cells, isPile: true, lines: 2, drop: 1 }, serviceRow(dns, own)] }
+  return { id, rows: [droppable(1, { cells, isPile: true, lines: 2 }), serviceRow(dns, own)] }
 }
 
 // The box of a region
@@ -121,52 +127,45 @@ const loadRow = (dns: ObservedDns, region: string): BoardRow => {
   const arrivals = dns.arrivalsAt(region)
   if (serviceTime === undefined) {
     const rate = Math.round((1000 * arrivals) / loadWindow)
-    return line(span(longOrShort(`${plural(rate, "request")}/s`, `${rate}/s`), "dim"))
+    return textRow(longOrShort(`${plural(rate, "request")}/s`, `${rate}/s`), "dim")
   }
   const load = dns.cluster.isUp(region) ? (arrivals * serviceTime(dns.regions.indexOf(region))) / loadWindow : 0
-  return {
-    left: [span(ifRoom("load "), "dim")],
-    meter: [[Math.min(1, load), load > 1 ? "warn" : hueOfRegion(dns, region)]],
-    right: [span(`${Math.round(100 * load)} %`.padStart(6), load > 1 ? "warn" : "dim")],
-  }
+  if (load > 1) return percentRow(ifRoom("load "), load, "warn", "warn")
+  return percentRow(ifRoom("load "), load, hueOfRegion(dns, region))
 }
 
 /** "8 users" */
 const usersRow = (region: string, users: readonly User[]): BoardRow => {
   const own = users.filter((user) => user.region === region && user.state !== "new" && user.state !== "offline")
-  return line(span(plural(own.length, "user"), own.some(({ state }) => state === "misled") ? "bad" : "dim"))
+  return textRow(plural(own.length, "user"), own.some(({ state }) => state === "misled") ? "bad" : "dim")
 }
 
 const regionBox = (dns: ObservedDns, id: string, users: readonly User[]): Box => ({
   id,
   title: labelOf(id),
   colour: hueOfRegion(dns, id),
-  rows: [loadRow(dns, id), { ...usersRow(id, users), drop: 1 }, { drop: 3 }],
+  rows: [loadRow(dns, id), droppable(1, usersRow(id, users)), spacer],
 })
 
 // The whole board
 
 /** "24 users = 16 served + 8 sent to a dead region" */
 const tally = ({ cluster }: ObservedDns, users: readonly User[]): BoardTally => {
-  const count = (state: UserState) => users.filter((user) => user.state === state).length
-  const optional = (state: UserState, label: BoardText, colour: Colour) =>
-    ({ count: count(state), label, colour, isOptional: true }) as const
   const isAlive = (region: string) => cluster.isUp(region) || cluster.isPaused(region)
   const isUnreachable = users.some(({ state, region }) => state === "misled" && isAlive(region))
   const target = isUnreachable ? "an unreachable region" : "a dead region"
-  return {
-    of: "users",
-    terms: [
-      { count: count("served"), label: "served", colour: "ok" },
-      optional("new", "new", "dim"),
-      optional("waiting", "waiting", "warn"),
-      optional("rejected", "rejected", "warn"),
-      optional("failed", longOrShort("without a response", "no response"), "bad"),
-      optional("offline", "offline", "info"),
-      optional("unresolved", longOrShort("without an address", "no address"), "bad"),
-      { count: count("misled"), label: longOrShort(`sent to ${target}`, `to ${target}`, "misled"), colour: "bad" },
-    ],
-  }
+  const states = users.map(({ state }) => state)
+  const terms = termsOf(states, {
+    served: { label: "served", colour: "ok" },
+    new: { label: "new", colour: "dim", isOptional: true },
+    waiting: { label: "waiting", colour: "warn", isOptional: true },
+    rejected: { label: "rejected", colour: "warn", isOptional: true },
+    failed: { label: longOrShort("without a response", "no response"), colour: "bad", isOptional: true },
+    offline: { label: "offline", colour: "info", isOptional: true },
+    unresolved: { label: longOrShort("without an address", "no address"), colour: "bad", isOptional: true },
+    misled: { label: longOrShort(`sent to ${target}`, `to ${target}`, "misled"), colour: "bad" },
+  })
+  return { of: "users", terms }
 }
 
 const draw = (dns: ObservedDns): Board => {
@@ -197,7 +196,7 @@ const draw = (dns: ObservedDns): Board => {
 
 /** Visits and DNS records are drawn as dots on the wires, in the colour of their region. */
 const flowIn =
-  (dns: ObservedDns): NonNullable<LiveBoard["flow"]> =>
+  (dns: ObservedDns): Flow =>
   (message, _from, to) => {
     if (message._tag === "visit") return { colour: hueOfRegion(dns, to) }
     const { region, ttl } = message as Partial<Answer>

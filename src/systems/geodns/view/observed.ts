@@ -22,7 +22,7 @@ export interface CachedRecord {
 }
 
 /** An `unresolved` user has no address, and a `misled` one has that of a dead region. */
-export type UserState = "new" | "offline" | "unresolved" | "misled" | "waiting" | "served" | "rejected" | "failed"
+type UserState = "new" | "offline" | "unresolved" | "misled" | "waiting" | "served" | "rejected" | "failed"
 
 export interface User {
   readonly subnet: string

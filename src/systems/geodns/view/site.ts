@@ -1,5 +1,15 @@
 /** The site behind the name, as the board reads it. The cluster describes its own site, and this file the one of this system. */
-import { type BoardWatch, type Events, entryOf, facts, merge, responses, sends, traceEntries } from "#simulator/kit"
+import {
+  areConnected,
+  type BoardWatch,
+  type Events,
+  entryOf,
+  facts,
+  merge,
+  responses,
+  sends,
+  traceEntries,
+} from "#simulator/kit"
 import { Kind, MessageKind } from "#simulator/world"
 import type { DnsParameters, Parameters } from "../algorithm/config.ts"
 import { Admission, Visited } from "../algorithm/facts.ts"
@@ -77,7 +87,7 @@ const reportFailovers = ({ on, keep, say, cluster }: BoardWatch): void => {
         const [key, isUp] = [`${region} ${city}`, cluster.isUp(region)]
         const stopped = kind === pause ? "paused" : "went down"
         const how = isUp ? "was cut off" : stopped
-        if (isUp && !cluster.isCut(city, region) && !cluster.isCut(region, city)) outages.delete(key)
+        if (isUp && areConnected(cluster, city, region)) outages.delete(key)
         else entryOf(outages, key, { since: time, how })
       }
   })

@@ -87,10 +87,18 @@ export class View {
     } else if (fact._tag === "Switched") {
       this.emptyAt(fact.position)
       this.write(fact.rows)
+      this.isRebuilding = false
     } else {
       this.isLost = fact._tag === "Lost"
       if (fact._tag === "Lost" || (fact._tag === "Resumed" && fact.emptied)) this.emptyAt(fact.position)
     }
+  }
+
+  /** A projector that starts has no rows until it has recovered them from its disk. */
+  restart(): void {
+    this.emptyAt(0)
+    this.isRebuilding = false
+    this.isLost = false
   }
 
   write(changes: Changes): void {
@@ -102,9 +110,6 @@ export class View {
     this.position = position
   }
 }
-
-/** A view that is this many events behind gets a caption. */
-const notableLag = 10
 
 /** The log and the read models at the latest entry of the trace. */
 export class ObservedProjections extends BoardObserver<Application> {
@@ -119,24 +124,22 @@ export class ObservedProjections extends BoardObserver<Application> {
   constructor(watch: BoardWatch, application: Application) {
     super(watch, application)
     const { on, say, cluster } = watch
-    on(everyFact, (fact, { node }) => {
-      if (fact._tag === "Reloaded") this.#reload(node, fact)
-      else this.#apply(fact)
-      if (fact._tag === "Switched") this.#onSwitched(node, fact.position)
-      if (fact._tag === "Resumed" && fact.position > 0)
-        say(`${node} continues after its checkpoint, event ${fact.position}.`)
-      for (const [id, view] of this.views) this.#reportLag(id, view)
-      if (fact._tag === "EventApplied") this.#reportWrongRow(node, fact.position, fact.changes)
-    })
+    on(everyFact, (fact, { node }) => (fact._tag === "Reloaded" ? this.#reload(node, fact) : this.#apply(fact)))
     // A projector reads without a subscription only while it rebuilds.
     on(sentRequests(Store, "fetch"), ({ request: { live } }, { node }) => {
-      if (!live) this.#onRebuild(node)
+      const view = this.views.get(node)
+      if (live || view === undefined || view.isRebuilding) return
+      view.isRebuilding = true
+      say(`${node} rebuilds its view from the start of the log.`)
     })
     on(wipes, (_, { node }) => {
-      this.#updateView(node, new View())
+      if (this.views.has(node)) this.views.set(node, new View())
       if (cluster.nodes("store").includes(node)) this.log.reset(application.model())
     })
-    on(exits, (_, { node }) => this.#updateView(node, { isRebuilding: false }))
+    on(exits, (_, { node }) => {
+      const view = this.views.get(node)
+      if (view !== undefined) view.isRebuilding = false
+    })
   }
 
   /** The newest position that the sink has saved. */
@@ -200,45 +203,37 @@ export class ObservedProjections extends BoardObserver<Application> {
     }
     if (part === "sink") this.captured.clear()
     if (part === "catalogue") this.products.clear()
-    this.#updateView(node, { position: 0, rows: new Map(), isRebuilding: false, isLost: false })
+    this.views.get(node)?.restart()
     for (const fact of restored) this.#apply(fact)
   }
+}
 
-  /** Does nothing for a node that has no view. */
-  #updateView(node: string, fields: Partial<View>): void {
-    const view = this.views.get(node)
-    if (view !== undefined) Object.assign(view, fields)
+/** A view that is this many events behind gets a caption. */
+const notableLag = 10
+
+const reportLag = ({ log, watch: { say } }: ObservedProjections, node: string, view: View): void => {
+  const lag = log.length - view.position
+  if (!view.isLate && lag >= notableLag) {
+    view.isLate = true
+    say(`${node} falls ${lag} events behind the log.`, "warn")
+  } else if (view.isLate && lag <= 0) {
+    view.isLate = false
+    if (lag === 0 && view.position > 0) say(`${node} catches up with the log.`, "ok")
   }
+}
 
-  #onRebuild(node: string): void {
-    const view = this.views.get(node)
-    if (view === undefined || view.isRebuilding) return
-    view.isRebuilding = true
-    this.watch.say(`${node} rebuilds its view from the start of the log.`)
-  }
-
-  #onSwitched(node: string, position: number): void {
-    const view = this.views.get(node)
-    if (view === undefined) return
-    view.isRebuilding = false
-    this.watch.say(`${node} switches to its rebuilt view, at event ${position}.`, "ok")
-  }
-
-  #reportLag(node: string, view: View): void {
-    const lag = this.log.length - view.position
-    if (!view.isLate && lag >= notableLag) {
-      view.isLate = true
-      this.watch.say(`${node} falls ${lag} events behind the log.`, "warn")
-    } else if (view.isLate && lag <= 0) {
-      view.isLate = false
-      if (lag === 0 && view.position > 0) this.watch.say(`${node} catches up with the log.`, "ok")
-    }
-  }
-
-  #reportWrongRow(node: string, position: number, changes: Changes): void {
-    const view = this.views.get(node)
-    const wrong = view && Object.keys(changes).find((key) => this.stateOf(view, key) === "wrong")
+/** Writes the captions of each fact, after `state` has applied it. */
+export const narrate = (state: ObservedProjections): void => {
+  const { on, say } = state.watch
+  on(everyFact, (fact, { node }) => {
+    const view = state.views.get(node)
+    if (fact._tag === "Switched" && view) say(`${node} switches to its rebuilt view, at event ${fact.position}.`, "ok")
+    if (fact._tag === "Resumed" && fact.position > 0)
+      say(`${node} continues after its checkpoint, event ${fact.position}.`)
+    for (const [id, each] of state.views) reportLag(state, id, each)
+    if (fact._tag !== "EventApplied" || view === undefined) return
+    const wrong = Object.keys(fact.changes).find((key) => state.stateOf(view, key) === "wrong")
     if (wrong !== undefined)
-      this.watch.say(`${node} applies event ${position}, and its row of ${nameOf(wrong)} contradicts the log.`, "bad")
-  }
+      say(`${node} applies event ${fact.position}, and its row of ${nameOf(wrong)} contradicts the log.`, "bad")
+  })
 }

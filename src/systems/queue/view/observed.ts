@@ -6,11 +6,10 @@ import {
   entryOf,
   exits,
   facts,
-  merge,
+  keepByNode,
   plural,
   responses,
   sentRequests,
-  starts,
   wipes,
 } from "#simulator/kit"
 import { observeLosses, observeRoles } from "#systems/replication"
@@ -21,12 +20,11 @@ import {
   BrokerApi,
   Enqueued,
   type MessageState,
-  QueueRestored,
   Rejected,
   StateChanged,
-  TopicReset,
 } from "../algorithm/messages.ts"
 import { keyedEffects } from "../invariants/delivery.ts"
+import { messageUpdates, queueResets } from "./state.ts"
 
 /** What the board reads of the application that uses the queue. An id is that of the operation behind a message. */
 export interface Application {
@@ -79,10 +77,15 @@ class Histories {
   readonly #byOperation: Map<string, History>
   /** The operation of each message id that differs from it. */
   readonly #operations: Map<string, string>
+  /** The words that follow the name of a message, to name one of its copies. */
+  readonly forGroup: (group: string) => string
 
-  constructor({ on, keep }: BoardWatch, accepted: Application["accepted"]) {
+  constructor(watch: BoardWatch, { accepted, effects }: Application, hasCopies: boolean) {
+    const { on, keep } = watch
     this.#byOperation = keep(new Map())
     this.#operations = keep(new Map())
+    this.forGroup = (group) => (hasCopies ? ` for ${group}` : "")
+    observeEffects(watch, effects, this)
     on(accepted, ({ id, request }) => void Object.assign(this.of(id), { request }))
     on(facts(Enqueued, Rejected), ({ _tag, id, op }) => {
       if (id !== op) this.#operations.set(id, op)
@@ -107,26 +110,22 @@ class Histories {
 }
 
 /** Returns a function that gives the pending messages of a group on a broker, oldest first. */
-const observeBrokers = ({ on, keep, say }: BoardWatch, queue: ObservedQueue) => {
-  const pending = keep(new Map<string, Map<string, PendingMessage>>())
-  const move = (broker: string, message: PendingMessage) => {
-    const messages = entryOf(pending, broker, new Map())
+const observeBrokers = (watch: BoardWatch, histories: Histories) => {
+  const { on, say } = watch
+  const pending = keepByNode<Map<string, PendingMessage>>(watch, queueResets)
+  on(messageUpdates, (message, { node }) => {
+    const messages = entryOf(pending, node, new Map())
     const key = `${message.group} ${message.id}`
     if (isPending(message.state)) messages.set(key, Object.freeze(message))
     else messages.delete(key)
-  }
-  on(merge(starts, facts(TopicReset)), (_, { node }) => void pending.delete(node))
-  on(facts(QueueRestored), ({ group, messages }, { node }) => {
-    for (const { id, state } of messages) move(node, { id, group, state })
   })
-  on(facts(StateChanged), ({ id, group, to }, { node }) => {
-    move(node, { id, group, state: to })
-    const { name, ends, request } = queue.histories.of(id)
+  on(facts(StateChanged), ({ id, group, to }) => {
+    const { name, ends, request } = histories.of(id)
     if (isPending(to) || ends[group] !== undefined) return
     ends[group] = to
     if (to !== "dead") return
     const noun = request === undefined ? "Unacknowledged message" : "Message"
-    say(`${noun} ${name}${queue.forGroup(group)} has used up its deliveries, and becomes a dead letter.`, "info")
+    say(`${noun} ${name}${histories.forGroup(group)} has used up its deliveries, and becomes a dead letter.`, "info")
   })
   return (broker: string, group: string): readonly PendingMessage[] =>
     [...(pending.get(broker)?.values() ?? [])].filter((message) => message.group === group)
@@ -138,7 +137,7 @@ const observeWorkers = ({ on, keep, say }: BoardWatch, queue: ObservedQueue): Re
   const workerOf = (node: string) =>
     entryOf(workers, node, { job: undefined, incoming: undefined, started: 0, failed: 0 })
   const update = (node: string, fields: Partial<Worker>) => void Object.assign(workerOf(node), fields)
-  const copyOf = ({ name }: History, worker: string) => `${name}${queue.forGroup(queue.groupOf(worker))}`
+  const copyOf = ({ name }: History, worker: string) => `${name}${queue.histories.forGroup(queue.groupOf(worker))}`
 
   on(sentRequests(BrokerApi, "receive"), (_, { node }) => update(node, { job: undefined, incoming: [] }))
   on(responses(BrokerApi, "receive"), (reply) => {
@@ -172,12 +171,11 @@ const observeWorkers = ({ on, keep, say }: BoardWatch, queue: ObservedQueue): Re
 const databaseWipes = wipes.filter((_, { node }) => node === "db")
 
 /** Adds the effects in the database to the histories. */
-const observeEffects = ({ on, say }: BoardWatch, queue: ObservedQueue): void => {
-  const { histories, application } = queue
-  on(application.effects, ({ op, group }) => {
+const observeEffects = ({ on, say }: BoardWatch, applied: Application["effects"], histories: Histories): void => {
+  on(applied, ({ op, group }) => {
     const { effects, name } = histories.of(op)
     effects[group] = (effects[group] ?? 0) + 1
-    if (effects[group] === 2) say(`Message ${name} takes effect a second time${queue.forGroup(group)}.`, "bad")
+    if (effects[group] === 2) say(`Message ${name} takes effect a second time${histories.forGroup(group)}.`, "bad")
   })
   on(databaseWipes, () => {
     for (const history of histories.all) Object.assign(history, { effects: {}, hasOvertaken: {} })
@@ -192,7 +190,7 @@ const observeEffects = ({ on, say }: BoardWatch, queue: ObservedQueue): void => 
 
 /** Returns the ids of the acknowledged log entries that the brokers have lost. */
 const observeFailovers = (watch: BoardWatch, queue: ObservedQueue) => {
-  const onLeader = (node: string, epoch: number) => {
+  const onPrimary = (node: string, epoch: number) => {
     const isLost = (history: History) =>
       queue.isEntryLost(history) && queue.groups.some((group) => queue.fateOf(history, group) === "lost")
     const count = queue.histories.all.filter(isLost).length
@@ -200,7 +198,7 @@ const observeFailovers = (watch: BoardWatch, queue: ObservedQueue) => {
     else if (epoch > 1) watch.say(`${node} becomes the leader. The failover loses no waiting message.`, "ok")
   }
   const entries = queue.application.accepted.map(({ request, wrote }) => ({ request, ...wrote }))
-  return observeLosses(watch, watch.cluster.nodes("broker"), onLeader, entries).lost
+  return observeLosses(watch, watch.cluster.nodes("broker"), entries, { onPrimary }).lost
 }
 
 /** The queue at the latest entry of the trace. */
@@ -217,19 +215,9 @@ export class ObservedQueue extends BoardObserver<Application> {
 
   readonly roleOf = observeRoles(this.watch, [this.cluster.nodes("broker")])
   readonly #lostEntries: ReadonlySet<string> = observeFailovers(this.watch, this)
-  readonly histories = new Histories(this.watch, this.application.accepted)
-  readonly pendingOn = observeBrokers(this.watch, this)
+  readonly histories = new Histories(this.watch, this.application, this.hasCopies)
+  readonly pendingOn = observeBrokers(this.watch, this.histories)
   readonly workers = observeWorkers(this.watch, this)
-
-  constructor(watch: BoardWatch, application: Application) {
-    super(watch, application)
-    observeEffects(watch, this)
-  }
-
-  /** The words that follow the name of a message, to name one of its copies. */
-  forGroup(group: string): string {
-    return this.hasCopies ? ` for ${group}` : ""
-  }
 
   groupOf(worker: string): string {
     return this.groups[this.cluster.nodes("worker").indexOf(worker) % this.groups.length] as string
@@ -251,15 +239,12 @@ export class ObservedQueue extends BoardObserver<Application> {
     return this.histories.all.filter(({ request }) => request !== undefined)
   }
 
-  /** How many of the acknowledged messages, or of their copies, have each fate. */
-  countFates(): Readonly<Record<Fate, number>> {
-    const counts = Object.fromEntries(fates.map((fate) => [fate, 0])) as Record<Fate, number>
-    for (const history of this.acknowledged) {
+  /** The fate of each acknowledged message, or of each of its copies. */
+  allFates(): readonly Fate[] {
+    return this.acknowledged.flatMap((history) => {
       const byGroup = this.groups.map((group) => this.fateOf(history, group))
-      const counted = this.hasCopies ? byGroup : fates.filter((fate) => byGroup.includes(fate)).slice(0, 1)
-      for (const fate of counted) counts[fate]++
-    }
-    return counts
+      return this.hasCopies ? byGroup : (fates.find((fate) => byGroup.includes(fate)) ?? [])
+    })
   }
 
   /** The invariants count a message as settled in a group by the same rule: it has an effect, is a dead letter, or was dropped. */

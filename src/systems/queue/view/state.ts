@@ -1,5 +1,5 @@
-/** What the default board of a system that includes the queue shows of its nodes. */
-import { facts, itemSet, keyValueList } from "#simulator/kit"
+/** What the board of a system that includes the queue reads of its nodes. */
+import { facts, itemSet, keyValueList, merge, starts } from "#simulator/kit"
 import {
   AttemptFailed,
   AttemptStarted,
@@ -8,6 +8,15 @@ import {
   StateChanged,
   TopicReset,
 } from "../algorithm/messages.ts"
+
+/** Emits the state of a message in the queue of a group, when a broker changes it or loads it from a snapshot. */
+export const messageUpdates = merge(
+  facts(StateChanged).map(({ id, group, to }) => ({ id, group, state: to })),
+  facts(QueueRestored).flatMap(({ group, messages }) => messages.map(({ id, state }) => ({ id, group, state }))),
+)
+
+/** Emits when a broker empties its queues. */
+export const queueResets = merge(starts, facts(TopicReset))
 
 /** The messages of a snapshot that are in one of some states. */
 const restored = (as: "here" | "wrong", ...states: readonly MessageState[]) =>

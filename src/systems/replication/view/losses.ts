@@ -1,24 +1,24 @@
 /** The acknowledged writes that a log has lost. The boards of all systems on the log read them here. */
-import { type BoardWatch, wipes } from "#simulator/kit"
+import { type BoardWatch, type Events, wipes } from "#simulator/kit"
 import type { Placed } from "../invariants/observed-logs.ts"
-import { acknowledgements, observePrimaries } from "../invariants/primaries.ts"
+import { observePrimaries } from "../invariants/primaries.ts"
 import { observeQuorums } from "../invariants/quorums.ts"
-import { observeDisks } from "./disks.ts"
+import { observeDisks, watchGroup } from "./disks.ts"
+
+/** Called after the events that can lose writes: a majority accepts a primary, or a disk is lost with the last copy of `count` writes. */
+interface LossHandlers {
+  readonly onPrimary?: (node: string, epoch: number) => void
+  readonly onWipe?: (node: string, count: number) => void
+}
 
 /** Follows the acknowledged writes of any system on the log, and finds those that `acknowledged-writes-survive` calls lost. */
 export const observeLosses = (
   watch: BoardWatch,
   replicas: readonly string[],
-  onPrimary: (node: string, epoch: number) => void,
-  acknowledged = acknowledgements,
+  acknowledged: Events<Placed>,
+  { onPrimary, onWipe }: LossHandlers = {},
 ) => {
-  const { keep } = watch
-  // The run may have other logs.
-  const on: BoardWatch["on"] = (events, handle) =>
-    watch.on(
-      events.filter((_, { node }) => replicas.includes(node)),
-      handle,
-    )
+  const { on, keep } = watchGroup(watch, replicas)
   const quorumOf = observeQuorums(on, replicas.length, keep)
   const writes = keep<Placed[]>([])
   /** The request ids of the lost writes. */
@@ -26,7 +26,7 @@ export const observeLosses = (
   const primary = observePrimaries({ on, keep }, quorumOf, ({ epoch, elected: { node } }) => {
     lost.clear()
     for (const write of writes) if (write.epoch <= epoch && !logs.of(node).has(write)) lost.add(write.request)
-    onPrimary(node, epoch)
+    onPrimary?.(node, epoch)
   })
   watch.on(acknowledged, (write) => {
     writes.push(Object.freeze(write))
@@ -34,13 +34,13 @@ export const observeLosses = (
     if (elected && write.epoch <= epoch && !logs.of(elected.node).has(write)) lost.add(write.request)
   })
   const { logs, broken } = observeDisks(watch, replicas)
-  on(wipes, () => {
-    const isGone = (write: Placed) => logs.holders(write).every((node) => broken.get(node) === "lost")
+  on(wipes, (_, { node }) => {
+    const before = lost.size
+    const isGone = (write: Placed) => logs.holders(write).every((holder) => broken.get(holder) === "lost")
     for (const write of writes.filter(isGone)) lost.add(write.request)
+    onWipe?.(node, lost.size - before)
   })
   /** The nodes that vote according to the log of the latest primary. */
   const voters = () => quorumOf(primary()?.elected.node ?? "").among(replicas)
-  return { on, logs, broken, writes, lost, quorumOf, voters }
+  return { logs, broken, writes, lost, quorumOf, voters }
 }
-
-export type Losses = ReturnType<typeof observeLosses>

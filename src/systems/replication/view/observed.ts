@@ -5,10 +5,10 @@ import {
   type Colour,
   type Events,
   facts,
+  observeBetween,
   plural,
   sends,
   traceEntries,
-  wipes,
 } from "#simulator/kit"
 import { faultShape, Kind } from "#simulator/world"
 import { membersIn, parameters } from "../algorithm/config.ts"
@@ -25,7 +25,8 @@ import { isRequestVote } from "../algorithm/messages.ts"
 import { defaultDesign } from "../designs/choices.ts"
 import type { ObservedLog, Placed } from "../invariants/observed-logs.ts"
 import { isAtLeast } from "../invariants/quorums.ts"
-import { type Losses, observeLosses } from "./losses.ts"
+import { watchGroup } from "./disks.ts"
+import { observeLosses } from "./losses.ts"
 import { observeStates } from "./roles.ts"
 
 /** The label of an entry, as cards use it. A new primary's no-op entry is named after its epoch. */
@@ -44,8 +45,8 @@ const rangeOf = (labels: readonly string[]): string =>
   labels.length > 3 ? `${labels[0]} to ${labels.at(-1)}` : labels.join(", ")
 
 /** `observeLosses`, with a caption for each event that can lose a write. */
-const narrateLosses = (watch: BoardWatch, replicas: readonly string[], acknowledged: Events<Placed>): Losses => {
-  const { on, keep, say } = watch
+const narrateLosses = (watch: BoardWatch, replicas: readonly string[], acknowledged: Events<Placed>) => {
+  const { on, say } = watch
   const countOf = (count: number) => `${plural(count, "acknowledged write")} lost`
   const onTruncated = (node: string, lsn: number) => {
     const log = losses.logs.of(node)
@@ -63,18 +64,13 @@ const narrateLosses = (watch: BoardWatch, replicas: readonly string[], acknowled
     else if (losses.writes.length > 0) say(`${node} becomes primary, with every acknowledged write.`, "ok")
     else if (epoch > 1) say(`${node} becomes primary.`, "ok")
   }
-
-  // These two subscribe before `observeLosses`, to see the state from before their event.
-  const beforeWipe = keep({ lost: 0 })
-  on(wipes, () => void Object.assign(beforeWipe, { lost: losses.lost.size }))
-  on(facts(Truncated), ({ lsn }, { node }) => {
-    if (replicas.includes(node)) onTruncated(node, lsn)
-  })
-  const losses = observeLosses(watch, replicas, onPrimary, acknowledged)
-  losses.on(wipes, (_, { node }) => {
-    const count = losses.lost.size - beforeWipe.lost
+  const onWipe = (node: string, count: number) => {
     if (count > 0) say(`${node} loses its disk: ${countOf(count)}.`, "bad")
-  })
+  }
+
+  // This subscribes first, to read the entries before they are deleted.
+  watchGroup(watch, replicas).on(facts(Truncated), ({ lsn }, { node }) => onTruncated(node, lsn))
+  const losses = observeLosses(watch, replicas, acknowledged, { onPrimary, onWipe })
   on(acknowledged, (write) => {
     if (losses.lost.has(write.request)) say(`An old primary acknowledges ${labelOf(write)}. It is lost.`, "bad")
   })
@@ -85,19 +81,17 @@ const narrateLosses = (watch: BoardWatch, replicas: readonly string[], acknowled
  * Says which disks have a write when it is acknowledged. One bad disk often leaves the latency as it is, which needs an explanation.
  * The board does not observe what a write has waited for, so it does not say that.
  */
-const narrateBadDisks = (watch: BoardWatch, group: ObservedGroup, acknowledged: Events<Placed>): void => {
-  const { on, keep, say, design } = watch
-  const { logs, quorumOf, on: onReplicas } = group.losses
+export const narrateBadDisks = (group: ObservedGroup): void => {
+  const { on, keep, say, design } = group.watch
+  const { logs, quorumOf } = group.losses
   const slow = keep(new Set<string>())
   /** The nodes whose disk has refused a write, and has completed none since. */
-  const refusing = keep(new Set<string>())
+  const refusing = observeBetween(group.ownWatch, traceEntries(Kind.refuse), facts(Synced, Recovered))
   on(traceEntries(Kind.fault, Kind.heal), ({ kind, value: fault }) => {
     if (faultShape(fault.kind).disk !== "slowed" || !group.replicas.includes(fault.target)) return
     if (kind === Kind.fault) slow.add(fault.target)
     else slow.delete(fault.target)
   })
-  onReplicas(traceEntries(Kind.refuse), (_, { node }) => void refusing.add(node))
-  onReplicas(facts(Synced, Recovered), (_, { node }) => void refusing.delete(node))
 
   const explain = (write: Placed): { readonly how: string; readonly colour: Colour } | undefined => {
     const primary = group.primaryOf(write.epoch)
@@ -114,12 +108,18 @@ const narrateBadDisks = (watch: BoardWatch, group: ObservedGroup, acknowledged: 
   }
   // Of a series of writes with the same explanation, only the first gets a caption.
   const previous = keep<{ how?: string | undefined }>({})
-  on(acknowledged, (write) => {
+  on(group.acknowledged, (write) => {
     const current = explain(write)
     if (current && current.how !== previous.how) say(`${labelOf(write)} was committed ${current.how}.`, current.colour)
     previous.how = current?.how
   })
 }
+
+export const narrateElections = ({ on, say }: BoardWatch): void =>
+  on(sends, ({ message }, { node }) => {
+    if (isRequestVote(message) && message.epoch > 1)
+      say(`${node} starts an election for epoch ${message.epoch}.`, "info")
+  })
 
 /** By node: the last entry that it has replaced by a snapshot. */
 const observeSnapshots = ({ on, keep, say }: BoardWatch): ReadonlyMap<string, number> => {
@@ -157,27 +157,18 @@ const flawsOf = (watch: BoardWatch) => {
 const maxSafeWrites = 50
 
 /** The replica group at the latest entry of the trace. */
-export class ObservedGroup extends BoardObserver<{ readonly acknowledged: Events<Placed> }> {
+export class ObservedGroup extends BoardObserver<Events<Placed>> {
+  readonly acknowledged = this.application
   readonly replicas = this.cluster.nodes("replica")
+  readonly ownWatch = watchGroup(this.watch, this.replicas)
   readonly flaws = flawsOf(this.watch)
 
   /** The logs, the acknowledged writes, and which of those are lost. */
-  readonly losses = narrateLosses(this.watch, this.replicas, this.application.acknowledged)
-  /** The run may have other groups, whose events this one leaves out. */
-  readonly #ownWatch = { ...this.watch, on: this.losses.on }
-  readonly stateOf = observeStates(this.#ownWatch)
-  readonly #compacted = observeSnapshots(this.#ownWatch)
+  readonly losses = narrateLosses(this.watch, this.replicas, this.acknowledged)
+  readonly stateOf = observeStates(this.ownWatch)
+  readonly #compacted = observeSnapshots(this.ownWatch)
   // Each snapshot of the board would copy all entries, which a recovery with checksums does not need.
-  readonly isCorrupt = this.flaws.mayRecoverGarbage ? observeCorruption(this.#ownWatch) : () => false
-
-  constructor(watch: BoardWatch, acknowledged: Events<Placed>) {
-    super(watch, { acknowledged })
-    narrateBadDisks(watch, this, acknowledged)
-    this.#ownWatch.on(sends, ({ message }, { node }) => {
-      if (isRequestVote(message) && message.epoch > 1)
-        watch.say(`${node} starts an election for epoch ${message.epoch}.`, "info")
-    })
-  }
+  readonly isCorrupt = this.flaws.mayRecoverGarbage ? observeCorruption(this.ownWatch) : () => false
 
   primaryOf(epoch: number): string | undefined {
     return this.replicas.find((node) => this.stateOf(node).role === "primary" && this.stateOf(node).epoch === epoch)

@@ -1,5 +1,5 @@
 /** The Raft state of each node, as its messages and facts show it. */
-import { type BoardWatch, deliveries, entryOf, exits, facts, sends, wipes } from "#simulator/kit"
+import { type BoardWatch, deliveries, entryOf, exits, facts, observeLatest, sends, wipes } from "#simulator/kit"
 import { Applied, Elected, Followed, Recovered, SnapshotInstalled, SteppedDown, Truncated } from "../algorithm/facts.ts"
 import { epochOf, isPeerMessage } from "../algorithm/messages.ts"
 
@@ -84,12 +84,11 @@ export const observeStates = ({ on, keep, design }: BoardWatch) => {
  */
 export const observeRoles = (watch: BoardWatch, groups: readonly (readonly string[])[]) => {
   const stateOf = observeStates(watch)
-  /** By node: the last epoch that it has won. */
-  const won = watch.keep(new Map<string, number>())
-  watch.on(facts(Elected), ({ epoch }, { node }) => void won.set(node, epoch))
+  const elections = observeLatest(watch, facts(Elected))
+  const lastWonBy = (node: string) => elections.get(node)?.epoch ?? 0
   return (node: string): "leader" | "deposed" | "follower" => {
     if (stateOf(node).role !== "primary") return "follower"
     const group = groups.find((each) => each.includes(node))
-    return group?.some((peer) => (won.get(peer) ?? 0) > (won.get(node) ?? 0)) ? "deposed" : "leader"
+    return group?.some((peer) => lastWonBy(peer) > lastWonBy(node)) ? "deposed" : "leader"
   }
 }

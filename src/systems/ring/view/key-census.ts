@@ -1,5 +1,4 @@
 /** The state of every key at one moment. The tally, the shards' boxes and the dial all count the same keys. */
-
 import { isBefore } from "#simulator/consistency"
 import { namesIn } from "../algorithm/config.ts"
 import { unwritten } from "../algorithm/messages.ts"
@@ -23,6 +22,7 @@ export class KeyCensus {
   /** In hash order. */
   readonly all: readonly CountedKey[]
   readonly moving: readonly CountedKey[]
+  readonly offline: readonly CountedKey[]
   readonly #ring: ObservedRing
   /** By shard: the node that serves it, if any does. */
   readonly #servers: ReadonlyMap<string, string | undefined>
@@ -38,16 +38,12 @@ export class KeyCensus {
       [before, after].flatMap(namesIn).every((shard) => this.#isServed(shard))
     this.all = ring.keys.map((key) => this.#counted(key))
     this.moving = this.all.filter(({ moves }) => moves)
-  }
-
-  count(state: KeyState): number {
-    return this.all.filter((key) => key.state === state).length
+    this.offline = this.all.filter(({ state }) => state === "offline")
   }
 
   /** The shards that own an offline key. */
   offlineShards(): readonly string[] {
-    const offline = this.all.filter(({ state }) => state === "offline")
-    return [...this.#ring.shards.keys()].filter((shard) => offline.some(({ owner }) => owner === shard))
+    return [...this.#ring.shards.keys()].filter((shard) => this.offline.some(({ owner }) => owner === shard))
   }
 
   /** The row of a key that a shard serves, if that is older than the acknowledged one. */

@@ -1,5 +1,4 @@
 /** Observes the trace for the board: the shard map, the keys, and the leaders and the load of the shards. It also writes the captions. */
-
 import { isBefore, isManual, type LogPosition } from "#simulator/consistency"
 import {
   BoardObserver,
@@ -9,6 +8,8 @@ import {
   entryOf,
   exits,
   facts,
+  keepByNode,
+  observeBetween,
   observeRecent,
   requests,
   responses,
@@ -119,14 +120,6 @@ const observeElections = ({ on, keep, say }: BoardWatch, shards: ReadonlyMap<str
   return (node: string): boolean => elections.get(node)?.isReady === true
 }
 
-/** The nodes that have lost their disks, and have applied nothing since. */
-const observeWipes = ({ on, keep }: BoardWatch): ReadonlySet<string> => {
-  const wiped = keep(new Set<string>())
-  on(wipes, (_, { node }) => void wiped.add(node))
-  on(facts(Applied), (_, { node }) => void wiped.delete(node))
-  return wiped
-}
-
 /** A shard's load is measured over this many milliseconds. */
 const loadWindow = 250
 
@@ -134,12 +127,11 @@ const loadWindow = 250
 const handledRequests = facts(Served, Shed).map((_, { node }) => shardOf(node))
 
 /** Counts the requests that some nodes have received, and have not responded to. */
-const observeWaiting = ({ on, keep }: BoardWatch) => {
-  const counts = keep(new Map<string, number>())
+const observeWaiting = (watch: BoardWatch) => {
+  const counts = keepByNode<number>(watch, exits)
   const countAt = (node: string) => counts.get(node) ?? 0
-  on(requests(ShardRpcs, "read", "update"), (_, { node }) => void counts.set(node, countAt(node) + 1))
-  on(responses(ShardRpcs, "read", "update"), (_, { node }) => void counts.set(node, countAt(node) - 1))
-  on(exits, (_, { node }) => void counts.delete(node))
+  watch.on(requests(ShardRpcs, "read", "update"), (_, { node }) => void counts.set(node, countAt(node) + 1))
+  watch.on(responses(ShardRpcs, "read", "update"), (_, { node }) => void counts.set(node, countAt(node) - 1))
   return (nodes: readonly string[]) => nodes.reduce((sum, node) => sum + countAt(node), 0)
 }
 
@@ -163,7 +155,7 @@ const observeRequestsByHand = ({ on, keep, cluster, parameters: { keys = 1 } }: 
 }
 
 /** The ring at the latest entry of the trace. key-census.ts derives the state of each key from it. */
-export class ObservedRing extends BoardObserver<{ readonly written: Events<KeyVersion> }> {
+export class ObservedRing extends BoardObserver<Events<KeyVersion>> {
   /** By shard, including the spare ones: its nodes. */
   readonly shards = Map.groupBy(this.cluster.nodes("shard"), shardOf)
   /** The microseconds that a shard needs for a request. With 0, its capacity has no limit. */
@@ -172,8 +164,9 @@ export class ObservedRing extends BoardObserver<{ readonly written: Events<KeyVe
 
   readonly shardMap = observeShardMap(this.watch)
   readonly rows = storedRows(this.watch)
-  readonly versions = observeVersions(this.watch, this.application.written)
-  readonly wiped = observeWipes(this.watch)
+  readonly versions = observeVersions(this.watch, this.application)
+  /** The nodes that have lost their disks, and have applied nothing since. */
+  readonly wiped = observeBetween(this.watch, wipes, facts(Applied))
   readonly waitingAt = observeWaiting(this.watch)
   readonly #recentRequests = observeRecent(this.watch, handledRequests, loadWindow)
   readonly #roleOf = observeRoles(this.watch, [this.cluster.nodes("coordinator"), ...this.shards.values()])
