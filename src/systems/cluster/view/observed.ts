@@ -151,7 +151,7 @@ export class ObservedCluster extends BoardObserver {
       const gateway = record && gateways[regions.indexOf(record.region)]
       if (record === undefined || gateway === undefined) return []
       const isReached = this.cluster.isUp(gateway) && this.areConnected(customer, gateway)
-      // A customer does not use an expired record again.
+      // An expired record of an unreachable region says nothing about the next call.
       return isReached || record.until >= this.cluster.now ? { region: record.region, isReached } : []
     })
   }

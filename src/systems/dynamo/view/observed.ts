@@ -48,7 +48,7 @@ export interface Call {
 export interface ReadResult {
   readonly _tag: "read"
   readonly values: readonly number[]
-  /** Whether the values miss an acknowledged write. */
+  /** Whether the values miss an acknowledged write, or include an obsolete one. */
   readonly isStale: boolean
   /** A write that an earlier read has returned, and that the values miss. */
   readonly missed: Write | undefined
@@ -171,7 +171,7 @@ export class ObservedStore extends BoardObserver {
   readonly quorums = observeQuorums(this.watch)
   readonly suspects = observeSuspects(this.watch)
   readonly hintsOn = observeHints(this.watch)
-  /** It reads all of the above, so it comes last. */
+  /** It reads the writes, the disks and the quorums, so it comes after them. */
   readonly callOf = observeCalls(this.watch, this)
 
   /** The keys to draw: the main one, and any other that has reached a disk. */

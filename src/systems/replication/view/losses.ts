@@ -1,4 +1,4 @@
-/** The acknowledged writes that a log has lost. The boards of all systems on the log read them here. */
+/** The acknowledged writes that a log has lost, for the board of the log and for those of the queue. */
 import { type BoardWatch, type Events, wipes } from "#simulator/kit"
 import type { Placed } from "../invariants/observed-logs.ts"
 import { observePrimaries } from "../invariants/primaries.ts"
