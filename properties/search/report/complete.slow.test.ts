@@ -6,7 +6,7 @@ import { inputOfBatch, shake, shrink, sweep } from "#search"
 import { formatReport, type Report, reportOf } from "#search/report"
 import { Kind } from "#simulator/kernel"
 import type { Design, System } from "#simulator/kit"
-import { type RunResult, run, scenarioOf } from "#simulator/run"
+import { faultLimitsOf, type RunResult, run, type Scenario, scenarioOf, withFaultLimits } from "#simulator/run"
 import { election } from "../../../demos/guide/tutorial/election.ts"
 import { cacheAside } from "../../../demos/protocols/cache-aside.ts"
 import { chat } from "../../../demos/protocols/chat.ts"
@@ -24,7 +24,7 @@ type Row = Report["diagram"]["rows"][number]
 
 const reportOn = (result: RunResult): Report => reportOf(findingOf(result), { alone: true })
 
-const counterexampleOf = (system: System, seed: number, design: Design = {}): RunResult =>
+const counterexampleOf = (system: System | Scenario, seed: number, design: Design = {}): RunResult =>
   shake(scenarioOf(system), { seed, design, numRuns: 1000 }).violation?.result ?? expect.fail("The system holds.")
 
 /** The lines of a diagram that start with a time. */
@@ -34,8 +34,11 @@ const timedLines = (lines: readonly string[]): readonly string[] =>
     .filter((line) => /^ {0,7}[\d.]+ /.test(stripVTControlCharacters(line)))
 
 describe("the report on a chain in which an old ack marks the object clean", () => {
+  // The test needs a short run, and not every violation shrinks to one. These seeds give such runs under these faults.
+  const scenario = withFaultLimits(scenarioOf(craq), faultLimitsOf({ exclude: ["twice"] }, craq.name))
+
   it.each([1, 2, 3, 4, 5])("has each ack that reaches the head, and both racing writes (seed %i)", (seed) => {
-    const result = counterexampleOf(craq, seed)
+    const result = counterexampleOf(scenario, seed)
     const report = reportOn(result)
     const text = formatReport(report).join("\n")
     const acks = result.trace.filter(
