@@ -227,7 +227,9 @@ export class Runtime implements NodeRuntime {
   constructor(os: OperatingSystem, { pid, env, args }: Launch, onExit: (code: number) => void) {
     this.os = os
     os.runtime = this
-    this.startedAt = os.incarnation.clock.elapsed(os.incarnation.simulation.now)
+    const { startedAt, clock, simulation } = os.incarnation
+    // The first process starts with its node, also on a client, which loads its program only for its first call.
+    this.startedAt = pid === 1 ? startedAt : clock.elapsed(simulation.now)
     const processes = os.state(processTable, "node").set(pid, this)
     os.closers.add(() => processes.delete(pid))
     this.env = new Proxy({ ...env }, { set: (variables, name, value) => Reflect.set(variables, name, String(value)) })
