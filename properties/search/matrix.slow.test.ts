@@ -16,7 +16,7 @@ describe("the matrix", () => {
     const boast: MatrixRow = { design: { write: "in-memory" }, declared: { linearizable: "holds" } }
     expect(cellsOf(boast)).toMatchObject([{ observed: "violated", agrees: false }])
     const shy: MatrixRow = { design: {}, declared: { linearizable: "violated" } }
-    expect(cellsOf(shy)).toMatchObject([{ observed: "holds", runs: 900, agrees: false }])
+    expect(cellsOf(shy, 20)).toMatchObject([{ observed: "holds", runs: 1000, agrees: false }])
   })
 
   it("gives the same result with any number of processes", async () => {
