@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from "node:fs"
 import { setTimeout } from "node:timers/promises"
 import * as fc from "fast-check"
-import { afterAll, beforeEach } from "vitest"
+import { afterAll, beforeEach, expect } from "vitest"
 import { seed } from "./thorough/scale.ts"
 
 // Each file starts with 100 runs for each property, also after a specification has changed that. `holds` would otherwise make up to 1,000.
@@ -10,10 +10,14 @@ fc.configureGlobal({ ...fc.readConfigureGlobal(), seed, numRuns: 100 })
 
 // Many tests expect `holds` to fail, and it announces each violation past the console. An unexpected one still gets its report.
 const announcement = /^snowglobe: \S+ (violates \S+\.\n|is being shrunk)/
+// A test whose title starts with "flawed" expects its property to fail, so the progress of its shrinking is no news either.
+const shrinking = /^snowglobe: (a property of \S+ has failed|still shrinking)/
+const isFlawedTest = () => /(^| > )flawed\b/.test(expect.getState().currentTestName ?? "")
+const isExpected = (text: string) => announcement.test(text) || (shrinking.test(text) && isFlawedTest())
 const { write } = Object.getPrototypeOf(process.stderr)
 // A worker runs many files, and a later one must not remove the wrapper that the sandbox has added since.
 if (process.stderr.write === write)
-  process.stderr.write = (...args: unknown[]) => announcement.test(String(args[0])) || write.apply(process.stderr, args)
+  process.stderr.write = (...args: unknown[]) => isExpected(String(args[0])) || write.apply(process.stderr, args)
 
 const stat = "/proc/self/stat"
 const hasStat = existsSync(stat)

@@ -80,7 +80,8 @@ const refuse = (problem: string | undefined): void => {
  * A call is also invalid if it has an index beyond its parameter, or if the parameters switch it off. `fc.assert` rejects with such an
  * error itself, and reports no counterexample.
  *
- * If a fast-check property calls it and fails, the error ends with a command that opens the run in the terminal UI. If the property passes
+ * If a fast-check property calls it and fails, the error ends with a command that opens the run in the terminal UI. If shrinking takes
+ * more than 3 s, standard error gets such a command at once, and then the progress. If the property passes
  * although no call succeeded or an invariant was violated, one line says so.
  *
  * @example
