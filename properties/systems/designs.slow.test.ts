@@ -4,13 +4,22 @@
  */
 import { describe, expect, it } from "vitest"
 import { matrixRowsOf, replayCounterexample, shake } from "#search"
-import { spellDesign } from "#simulator/kit"
+import { reportOf } from "#search/report"
+import { type System, spellDesign } from "#simulator/kit"
+import { run } from "#simulator/run"
 import { type FaultKind, faultShape } from "#simulator/world"
 import { isLong, isMain, rotating, runs } from "../support/thorough/scale.ts"
 import { expectAsDeclared, systems } from "./design-checks.ts"
 import { withoutStacks } from "./play.ts"
 
 withoutStacks()
+
+const declarationsOf = ({ designs, pairs = [] }: Pick<System, "designs" | "pairs">) => [
+  ...Object.entries(designs).flatMap(([choice, { values }]) =>
+    Object.entries(values).map(([value, declared]) => ({ ...declared, values: { [choice]: value } })),
+  ),
+  ...pairs,
+]
 
 describe.each(systems)("$name", ({ system, storm }) => {
   const [, ...others] = matrixRowsOf(system)
@@ -26,13 +35,7 @@ describe.each(systems)("$name", ({ system, storm }) => {
     })
 
   it("has a replay token for each declared violation", () => {
-    const declarations = [
-      ...Object.entries(system.designs).flatMap(([choice, { values }]) =>
-        Object.entries(values).map(([value, declared]) => ({ ...declared, values: { [choice]: value } })),
-      ),
-      ...(system.pairs ?? []),
-    ]
-    const stale = declarations.flatMap(({ values, canBreak }) =>
+    const stale = declarationsOf(system).flatMap(({ values, canBreak }) =>
       Object.entries(canBreak).flatMap(([invariant, token]) => {
         const input = replayCounterexample(storm, token, invariant)
         const isOfDesign = input && Object.entries(values).every(([choice, value]) => input.design[choice] === value)
@@ -40,6 +43,19 @@ describe.each(systems)("$name", ({ system, storm }) => {
       }),
     )
     expect(stale, `to replace these tokens, run: npm run generate -- counterexamples ${system.name}`).toEqual([])
+  })
+
+  it("blames no stored counterexample on a slow start", () => {
+    const stored = declarationsOf(system).flatMap(({ canBreak }) => Object.entries(canBreak))
+    // Only `available` has that hint, and only it sets `returnsWithin`.
+    const available = system.invariants.flatMap(({ name, returnsWithin }) => (returnsWithin === undefined ? [] : name))
+    for (const [invariant, token] of stored.filter(([name]) => available.includes(name))) {
+      const input = replayCounterexample(storm, token, invariant) ?? expect.fail(token)
+      const result = run(storm, input)
+      const because = result.invariants.find(({ name }) => name === invariant)?.violation?.because
+      if (because?.startsWith("no fault interferes"))
+        expect(reportOf({ scenario: storm, input, result, invariant }).hint, token).toBeUndefined()
+    }
   })
 
   // support/thorough/matrix.thorough.test.ts checks every row of every system.

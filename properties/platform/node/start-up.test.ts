@@ -1,8 +1,9 @@
 /** The start of a service: which calls wait for it, what the report says if it goes wrong, and which clocks it resets. */
 import { execSync } from "node:child_process"
+import { createServer } from "node:net"
 import { uptime } from "node:os"
 import * as Result from "effect/Result"
-import { describe, expect, it } from "vitest"
+import { describe, expect, it, onTestFinished, vi } from "vitest"
 import { inputOfBatch, sweep } from "#search"
 import { formatReport, reportOf } from "#search/report"
 import { holds } from "#search/testing"
@@ -86,6 +87,20 @@ describe("a saved input", () => {
     const result = await outsidePromises(() => run(scenario, { ...savedFor(scenario), faults: [] }))
     await expect(holds(scenario, { token: tokenOfRun(result) as string, shrink: 0 })).rejects.toThrow("ECONNREFUSED")
   })
+
+  it.each([
+    ["warns if it passes only postponed", "available", 500, [/postponed by 500 ms.* still violates available\./]],
+    ["is silent if its own invariant holds at the recorded times", "no-defects", 500, []],
+    ["is silent if it needs no delay", "available", 20, []],
+  ])("as the token of changed code, %s", async (_, invariant, millis, warnings) => {
+    const before = scenarioWith({ app: () => sleep(400).then(db), other: () => console.log("old code") }, available)
+    const result = await outsidePromises(() => run(before, { ...savedFor(before), faults: [] }))
+    const after = scenarioWith({ app: sleeping(() => millis), other: db }, available)
+    const warn = vi.spyOn(console, "warn").mockImplementation(() => {})
+    onTestFinished(() => warn.mockRestore())
+    await holds(after, { token: tokenOfRun(result, invariant) as string })
+    expect(warn.mock.calls.flat()).toEqual(warnings.map((line) => expect.stringMatching(line)))
+  })
 })
 
 describe("the report of a failed call", () => {
@@ -93,19 +108,36 @@ describe("the report of a failed call", () => {
   const available: Partial<Spec> = {
     invariants: ({ available }) => ({ available: available("Calls succeed.", { recovery: 1 }) }),
   }
-  const reportUnder = (scenario: Scenario, faults: string) =>
+  const reportUnder = (scenario: Scenario, faults: string, alone = false) =>
     outsidePromises(() => {
       const result = run(scenario, Result.getOrThrow(withFaults(scenario, scenario.script(1), faults)))
       expect(firstViolated(result)?.name).toBe("available")
-      const report = reportOf({ scenario, input: result.input, result, invariant: "available" }, { alone: true })
+      const report = reportOf({ scenario, input: result.input, result, invariant: "available" }, { alone })
       return { because: report.because, text: formatReport(report).join("\n").replace(/\s+/g, " ") }
     })
   const late = () => sleep(60_000).then(db)
 
-  it("names the options startup and ready if no call has succeeded yet", async () => {
+  it("names the options startup and ready if the same calls pass later", async () => {
     const { because, text } = await reportUnder(scenarioWith({ app: late }, available), "none")
-    expect(text).toMatch(/HINT No “call” call has succeeded yet\. .* option startup, .* option ready\./)
+    expect(text).toMatch(/HINT The same calls pass if they come 120 s later\. .* option startup, .* option ready\./)
     expect(because).not.toContain("startup")
+  })
+
+  it("names them for a server that listens at once, and rejects calls for 300 ms", async () => {
+    const warmsUp = async () => {
+      const cold = createServer((socket) => socket.end()).listen(7)
+      await sleep(300)
+      cold.close(db)
+    }
+    const { text } = await reportUnder(scenarioWith({ app: warmsUp }, available), "none")
+    expect(text).toMatch(/HINT The same calls pass if they come 1 s later\. .* option ready\./)
+  })
+
+  it("does not blame the start if later calls fail too, or if it has no reruns", async () => {
+    const rejects = () => void createServer((socket) => socket.end()).listen(7)
+    const broken = await reportUnder(scenarioWith({ app: rejects }, available), "none")
+    const alone = await reportUnder(scenarioWith({ app: late }, available), "none", true)
+    expect(broken.text + alone.text).not.toContain("HINT")
   })
 
   it("does not blame the start after a call has succeeded, or after a fault", async () => {

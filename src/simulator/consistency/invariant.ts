@@ -38,6 +38,8 @@ export interface ViolationDetails {
   readonly needsAllSteps?: true
   /** What to change if the invariant is declared wrongly, and the system is correct. A report prints it as a hint. @internal */
   readonly hint?: string
+  /** Set if the system may still have been starting. A report checks that with a rerun, and then prints a hint. @internal */
+  readonly mayBeStarting?: true
   /** The trace entry at which the invariant became false, if the checker detected that only later. */
   readonly since?: number
   /** For a missed deadline: the trace entry at which the wait began. The entry that revealed the violation is unrelated to it. */
