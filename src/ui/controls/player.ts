@@ -383,10 +383,11 @@ export class Player {
       this.#replay()
       return
     }
-    session.redesign(change, () => {
+    const replay = () => {
       this.#violations.reset()
       this.#replay()
-    })
+    }
+    session.redesign(change, replay, this.#narrator.delayFor(change))
   }
 
   /** Plays the run from its opening, or from shortly before the user's first fault if that is much later. */

@@ -62,10 +62,10 @@ export const storyOf = (card: Card, from: number, scriptEnd: number): CardPlayba
   ]
   const own = card.question !== "" && { written: card.problem.views }
   if (!card.fix?.setting) return { stops, ...own }
-  const { views, lines, tone, setting } = card.fix
+  const { views, lines, tone, setting, delay = 0 } = card.fix
   const [fix, price] = lines
   const stop: CaptionStop = {
-    at: Math.max(from + 1, last, Math.min(endOfViews(views), scriptEnd)),
+    at: Math.max(from + 1, last + toMicros(delay), Math.min(endOfViews(views), scriptEnd)),
     label: fix?.label ?? "",
     text: `${fix?.text} ${price?.label === "Price" ? `Price: ${price.text}` : ""}`.trim(),
     colour: tone === "plain" ? "strong" : tone,

@@ -51,6 +51,14 @@ export const inputOf = (origin: Input, actions: readonly Action[], traffic: Traf
   return { ...origin, operations, faults, calmAt, until: calmAt + origin.until - origin.calmAt }
 }
 
+/** Moves an action later by `micros` microseconds. */
+export const postponeAction = (action: Action, micros: number): Action => {
+  const at = action.at + micros
+  if (action._tag === "injected") return { ...action, at, fault: { ...action.fault, at } }
+  if (action._tag === "called") return { ...action, at, operation: { ...action.operation, at } }
+  return { ...action, at }
+}
+
 /** Gives an explicit duration to a fault that moves from node to node. It needs one, because a session's end is not known in advance. */
 export const withDuration = (fault: Fault): Fault =>
   faultShape(fault.kind).scheduled && fault.value === undefined

@@ -20,6 +20,8 @@ export interface DesignRun {
   readonly design: Design
   /** The same, as the input records them. */
   readonly chosen: Pick<Input, "design" | "size" | "core">
+  /** The `delay` of the session in this run, in microseconds. */
+  readonly delay: number
   readonly verdict: "violated" | "holds" | "unknown"
   /** The time of the first violation, in microseconds. */
   readonly violatedAt: number | undefined

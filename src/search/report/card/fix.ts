@@ -1,13 +1,25 @@
 /** Finds the fix of a violation by rerunning its input under other designs. A fix violates nothing, and is declared correct. */
 
-import { type Design, declarationOf, isCorrect, parseDesign, spellDesign, violatedBy } from "#simulator/kit"
+import { postponeAfterStart } from "#search"
+import {
+  DefinitionError,
+  type Design,
+  declarationOf,
+  isCorrect,
+  parseDesign,
+  spellDesign,
+  violatedBy,
+} from "#simulator/kit"
 import {
   addedInvariantsOf,
   applyConstraints,
   type CardLine,
   endedWithoutVerdict,
+  firstCallOf,
   type Input,
+  postponeInput,
   type RunResult,
+  readyAt,
   resizeInput,
   resolveSetup,
   type Scenario,
@@ -32,6 +44,8 @@ type Outcome = "passes" | "avoids" | "lucky" | "flawed" | "trades" | "unchecked"
 export interface Attempt {
   /** Design values or parameters, by name. */
   readonly change: Design
+  /** How far the input was postponed for the change, in microseconds. */
+  readonly delay: number
   readonly outcome: Outcome
   /** The first invariant that the run violates, or else one that the change is declared to violate in other runs. */
   readonly violated?: string | undefined
@@ -39,6 +53,8 @@ export interface Attempt {
 
 export interface FixSearch {
   readonly fix: Design | undefined
+  /** How far the input was postponed for the fix, whose nodes may start more slowly, in microseconds. */
+  readonly delay: number
   /** The other changes that were tried. If there is a fix, these are only its alternatives. */
   readonly others: readonly Attempt[]
 }
@@ -61,6 +77,24 @@ export const withChange = (scenario: Scenario, input: Input, change: Design): In
   const error = validateDesignAndSize(scenario, changed)
   if (error !== undefined) throw new Error(`${scenario.name} cannot run with ${spellDesign(change)}: ${error}`)
   return changed
+}
+
+/**
+ * How far an input must be postponed if its nodes start more slowly after a change, in microseconds. A call that was early already may be
+ * the point of the input, so it stays as early as it was.
+ */
+const startDelayOf = (scenario: Scenario, input: Input, changed: Input): number => {
+  if (input.operations.length === 0) return 0
+  try {
+    const missing = readyAt(scenario, changed) - firstCallOf(input)
+    if (missing <= 0) return 0
+    const alreadyMissing = Math.max(0, readyAt(scenario, input) - firstCallOf(input))
+    return Math.max(0, missing - alreadyMissing)
+  } catch (error) {
+    // No delay helps a node that never gets ready. The rerun shows what that does to the calls.
+    if (error instanceof DefinitionError) return 0
+    throw error
+  }
 }
 
 /** Every design choice of an input, with its name and its value. */
@@ -156,14 +190,23 @@ export function* findFix(
   const others: Attempt[] = []
   const check = (changed: Input) => rerunner.checked(changed)
 
+  /** A fault before the first call may show a bug of the start, which it would miss if it were postponed with the calls. */
+  function* failsDuringStart(changed: Input, delay: number): Interruptible<boolean> {
+    const duringStart = delay > 0 ? postponeAfterStart(changed, delay) : undefined
+    return duringStart !== undefined && (yield* rerunner.violates(duringStart, invariant)) === true
+  }
+
   /** It returns undefined if the event budget is used up. */
   function* attempt(change: Design, runIfCorrect: Rerunner["checked"]): Interruptible<Attempt | undefined> {
     const changed = withChange(scenario, input, change)
+    const delay = startDelayOf(scenario, input, changed)
+    if (yield* failsDuringStart(changed, delay)) return { change, delay, outcome: "fails", violated: invariant }
     const [flaw] = flawsOf(scenario, input, change)
     const declared = declaredOutcome(flaw, isKnownToViolate(scenario, changed, invariant), change === preferred)
-    const result = yield* declared === "passes" ? runIfCorrect(changed) : check(changed)
+    const postponed = postponeInput(changed, delay)
+    const result = yield* declared === "passes" ? runIfCorrect(postponed) : check(postponed)
     if (result === undefined) return undefined
-    return { change, outcome: outcomeOf(result, invariant, declared), violated: violationsOf(result)[0] ?? flaw }
+    return { change, delay, outcome: outcomeOf(result, invariant, declared), violated: violationsOf(result)[0] ?? flaw }
   }
 
   function* alternativesTo(fix: Design, untried: readonly Design[]): Interruptible<readonly Attempt[]> {
@@ -181,10 +224,10 @@ export function* findFix(
     const tried = yield* attempt(change, runCandidate)
     if (tried === undefined) break
     if (tried.outcome === "passes" || tried.outcome === "avoids")
-      return { fix: change, others: yield* alternativesTo(change, candidates.slice(nth + 1)) }
+      return { fix: change, delay: tried.delay, others: yield* alternativesTo(change, candidates.slice(nth + 1)) }
     others.push(tried)
   }
-  return { fix: undefined, others }
+  return { fix: undefined, delay: 0, others }
 }
 
 /** The changes to each other value of each choice that is not at its default. */
@@ -284,6 +327,23 @@ export const triedLines = (attempts: readonly Attempt[], fix: Design = {}): read
       return { mark, text: `${subject}${what}.` }
     })
     .map((line, nth) => ({ ...line, label: nth === 0 ? "Tried" : "" }))
+
+/**
+ * The choices and parameters among the `suspects` that reruns have cleared: the input violates the invariant with their defaults too.
+ * If each of several flaws suffices for the violation, only a rerun without all of them can clear them.
+ */
+export const clearedAmong = (
+  suspects: readonly string[],
+  { scenario, input }: RunResult,
+  { fix, others }: FixSearch,
+): readonly string[] => {
+  const resets = resetsOf(scenario, input).map((change) => attemptOf(change, others))
+  const cleared = suspects.filter((name) => resets.some((each) => each?.outcome === "fails" && name in each.change))
+  const allDefaults = resets.at(-1)
+  if (allDefaults?.outcome === "fails") return cleared
+  const endsWithoutAll = fix !== undefined || allDefaults !== undefined
+  return endsWithoutAll && cleared.length === suspects.length ? [] : cleared
+}
 
 /** The design choices of an input that have a flawed value. */
 export const flawedChoicesOf = (scenario: Scenario, input: Input) =>

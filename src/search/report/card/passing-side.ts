@@ -37,7 +37,7 @@ type Action = Entry & { readonly label: string }
 interface Comparison {
   readonly failing: readonly Action[]
   readonly passing: readonly Action[]
-  /** The time from which the fix can act, in microseconds: that of the flawed call, or else of the first step. */
+  /** The time of the passing run from which the fix can act, in microseconds: that of the flawed call, or else of the first step. */
   readonly since: number
   /** Whether an entry is a fact of a type that the failing run never records. */
   readonly isMechanism: (entry: Entry) => boolean
@@ -65,7 +65,7 @@ const actionsOf = (run: Traced, nodes: readonly string[], isShown: (fact: Entry)
 }
 
 const compareRuns = (analysis: Analysis, fixed: Traced, steps: readonly DefaultStep[]): Comparison => {
-  const { problem, slice } = analysis
+  const { problem, slice, delay } = analysis
   const failingTypes = new Set(problem.result.trace.filter(({ kind }) => kind === Kind.fact).map(tagOf))
   const isMechanism = (entry: Entry) => entry.kind === Kind.fact && !failingTypes.has(tagOf(entry))
   const isShown = (fact: Entry) => isMechanism(fact) || !slice.isRoutine?.(fact)
@@ -73,7 +73,7 @@ const compareRuns = (analysis: Analysis, fixed: Traced, steps: readonly DefaultS
   return {
     failing: actionsOf(problem, nodes, isShown),
     passing: actionsOf(fixed, nodes, isShown),
-    since: slice.flaw?.at ?? steps[0]?.at ?? 0,
+    since: (slice.flaw?.at ?? steps[0]?.at ?? 0) + delay,
     isMechanism,
   }
 }
@@ -118,18 +118,23 @@ const differencesOf = (comparison: Comparison, { kind }: ViolatedInvariant): rea
 }
 
 /** Rule 3: for each step, the nearest equal event that does not precede the previous step. The last step goes wrong, so a similar event suffices. */
-const counterpartsOf = ({ problem }: Analysis, fixed: Traced, steps: readonly DefaultStep[]): readonly number[] =>
+const counterpartsOf = (
+  { problem, delay }: Analysis,
+  fixed: Traced,
+  steps: readonly DefaultStep[],
+): readonly number[] =>
   steps.flatMap((step, nth) => {
     if (step.kind === "deadline" || step.kind === "flaw") return []
     const own = problem.result.trace.entry(step.entry)
-    const earliest = steps[nth - 1]?.at ?? 0
+    const earliest = (steps[nth - 1]?.at ?? 0) + delay
     const similar = fixed.result.trace.filter(
       (entry) =>
         entry.node === own.node && entry.kind === own.kind && tagOf(entry) === tagOf(own) && entry.at >= earliest,
     )
     const isLast = nth === steps.length - 1
     const matches = isLast ? similar : similar.filter(({ value }) => deepEqual(value, own.value))
-    const [nearest] = matches.sort((a, b) => Math.abs(a.at - step.at) - Math.abs(b.at - step.at))
+    const distanceOf = ({ at }: Entry) => Math.abs(at - delay - step.at)
+    const [nearest] = matches.sort((a, b) => distanceOf(a) - distanceOf(b))
     return nearest === undefined ? [] : [nearest.index]
   })
 
@@ -149,8 +154,8 @@ const decisionRows = ({ problem, fix, slice: { flaw } }: Analysis, fixed: Traced
 }
 
 /** The last entry that is of interest: the last key event, or the one at the time of the failing run's violation if that is later. */
-const horizonOf = ({ violated }: Analysis, { result }: Traced, keyEvents: readonly number[]): number => {
-  const atViolation = result.trace.since(violated.violation.at + 1) - 1
+const horizonOf = ({ violated, delay }: Analysis, { result }: Traced, keyEvents: readonly number[]): number => {
+  const atViolation = result.trace.since(violated.violation.at + delay + 1) - 1
   return Math.max(0, atViolation, ...keyEvents)
 }
 

@@ -1,0 +1,129 @@
+/** A fix may start more slowly than the design that it replaces. Its card and its replay then postpone the input. */
+import * as fc from "fast-check"
+import { describe, expect, it } from "vitest"
+import { cardOf } from "#search/report"
+import { outsidePromises } from "#simulator/kernel"
+import { always } from "#simulator/kit"
+import { type Card, defineScenario, firstCallOf, type Input, run, type Scenario } from "#simulator/run"
+import { Controller } from "../../../src/ui/controls/controller.ts"
+import { Session } from "../../../src/ui/session/session.ts"
+import { press, settle, textOf, wait } from "../../ui/scenes.ts"
+import { sleep } from "../network/simulate.ts"
+import { db, echo, hasData, type Spec, scenarioWith, setsUp } from "./lifecycle.fixtures.ts"
+
+type Context = Parameters<typeof setsUp>[0] & { readonly design: Readonly<Record<string, string>> }
+
+/** A system whose design `store=memory` is declared to violate `invariant`. The fixture's type has no designs. */
+const withStore = (
+  nodes: Record<string, (context: Context) => unknown>,
+  invariant: string,
+  invariants: Spec["invariants"],
+) => {
+  const values = { file: "It uses a file.", memory: { description: "It forgets.", breaks: [invariant] } }
+  return scenarioWith(nodes as Spec["nodes"], { designs: { store: { values } }, invariants })
+}
+
+/** The flawed design loses every call that it serves after 300 ms. The correct one starts in `millis`. */
+const storeWith = (millis: number, flawedMillis = 0): Scenario => {
+  const app = async ({ design, record }: Context) => {
+    const isCorrect = design.store === "file"
+    if (isCorrect || flawedMillis > 0) await sleep(isCorrect ? millis : flawedMillis)
+    echo(() => record("kept", isCorrect || performance.now() < 300))
+  }
+  const invariants: Spec["invariants"] = ({ available, facts }) => ({
+    kept: always("Every call is kept.", ({ on, check }) => on(facts("kept"), (isKept) => check(isKept === true))),
+    available: available("Calls succeed."),
+  })
+  const { system } = withStore({ app, other: db }, "kept", invariants)
+  return defineScenario({ system, design: { store: "memory" } })
+}
+
+const withCallsAt = (scenario: Scenario, times: readonly number[], faults: Input["faults"] = []): Input => {
+  const script = scenario.script(1)
+  const calls = times.map((millis, nth) => ({ ...(script.operations[nth] ?? expect.fail()), at: 1000 * millis }))
+  return { ...script, operations: calls, faults }
+}
+
+const cardFor = (scenario: Scenario, input: Input, invariant = "kept"): Promise<Card> =>
+  outsidePromises(() => cardOf(run(scenario, input), { invariant }) ?? expect.fail("The run has no card."))
+
+const fixTextOf = ({ problem, fix = problem }: Card) => fix.lines.find(({ label }) => label === "Fix")?.text
+
+describe("the card", () => {
+  it("names the correct design as the fix, however slowly it starts, and draws its postponed run", () =>
+    fc.assert(
+      fc.asyncProperty(fc.integer({ min: 500, max: 20_000 }), async (millis) => {
+        const scenario = storeWith(millis)
+        const card = await cardFor(scenario, withCallsAt(scenario, [400]))
+        const { setting, delay = 0, views: [view] = [] } = card.fix ?? {}
+        expect(setting).toBe("store=file")
+        expect(fixTextOf(card)).toMatch(/^It uses a file\. This design starts more slowly.* postponed the input by/)
+        const rows = view?.kind === "sequence" ? view.rows : expect.fail()
+        expect(rows[0]?.at).toBeCloseTo(0.4 + delay)
+        expect(rows.at(-1)?.label).toBe("kept holds")
+      }),
+      { numRuns: 5 },
+    ))
+
+  it("postpones nothing if the fix is ready for the first call", async () => {
+    const scenario = storeWith(200)
+    expect(fixTextOf(await cardFor(scenario, withCallsAt(scenario, [400])))).toBe("It uses a file.")
+  })
+
+  it("postpones no call that is as early for the flawed design", async () => {
+    const scenario = storeWith(1000, 1000)
+    const card = await cardFor(scenario, withCallsAt(scenario, [400]), "available")
+    expect(fixTextOf(card)).toMatch(/^No fix is known/)
+  })
+
+  it("is still drawn if the default design never gets ready", async () => {
+    const app = async ({ design }: Context) => (design.store === "file" ? process.exit(1) : sleep(1).then(db))
+    const invariants: Spec["invariants"] = ({ successes }) => ({
+      kept: always("No call succeeds.", ({ on, check }) => on(successes("call"), () => check(false))),
+    })
+    const scenario = withStore({ app }, "kept", invariants)
+    const card = await cardFor(scenario, { ...withCallsAt(scenario, [400]), design: { store: "memory" } })
+    expect(fixTextOf(card)).toMatch(/^No fix is known/)
+  })
+
+  it("does not call a design a fix if only the delay hides its bug of the start", async () => {
+    const other = ({ design }: Context) => sleep(design.store === "file" ? 500 : 1).then(db)
+    const scenario = withStore({ app: setsUp, other }, "has-data", hasData)
+    const input = withCallsAt(scenario, [100], [{ id: "f1", kind: "kill", target: "app", at: 20_000, for: 1 }])
+    const card = await cardFor(scenario, { ...input, design: { store: "memory" } }, "has-data")
+    expect(fixTextOf(card)).toMatch(/^No fix is known.* fails on this input too/)
+  })
+})
+
+describe("the terminal UI", () => {
+  const scenario = storeWith(1000)
+  const withUserFault = () => {
+    const session = new Session(scenario, { faults: [], lasts: 5_000_000 })
+    session.pass(250_000)
+    session.inject({ kind: "pause", target: "other" })
+    return session
+  }
+  const atCard = (session: Session) =>
+    settle(wait(press(new Controller({ session, scenarios: [scenario], now: () => 0 }), "space"), 20_000))
+
+  it.each([
+    ["a counterexample", () => new Session(scenario, { input: withCallsAt(scenario, [400]) })],
+    ["a script with a fault of the user", withUserFault],
+    ["an open-ended script", () => new Session(scenario, { faults: [], lasts: 5_000_000 })],
+  ])("replays %s with the fix as its card says, and ends with an input that repeats that run", (_, open) =>
+    outsidePromises(() => {
+      const controller = atCard(open())
+      const { session, narrator } = controller
+      const card = narrator.card ?? expect.fail(textOf(controller))
+      const firstCall = firstCallOf(session.run.input)
+      controller.redesign({ store: "file" })
+      settle(wait(controller, 20_000))
+      expect(narrator.card).toBe(card)
+      expect(session.violations).toEqual([])
+      expect(firstCallOf(session.run.input) - firstCall).toBe(Math.round(1e6 * (card.fix?.delay ?? expect.fail())))
+      const { result: flawed, otherwise: fixed = expect.fail() } = session.end()
+      expect(run(scenario, fixed.input)).toMatchObject({ digest: fixed.digest, verdict: "holds" })
+      expect([flawed.verdict, firstCallOf(flawed.input)]).toEqual(["violated", firstCall])
+    }),
+  )
+})
