@@ -67,6 +67,22 @@ describe("the faults of a search", () => {
     expect(text.match(/graceful stop/g)).toHaveLength(1)
   })
 
+  it.each<readonly [FaultOptions, readonly string[]]>([
+    [{ exclude: ["late"] }, ["old duplicates"]],
+    [{ exclude: ["twice"] }, ["old duplicates"]],
+    [{ include: ["duplicate"] }, ["old duplicates"]],
+    [{ exclude: ["duplicate"] }, ["duplicates", "old duplicates"]],
+    [{ include: ["crash"] }, ["duplicates", "old duplicates"]],
+    [{ include: ["twice"] }, ["prompt duplicates"]],
+    [{ include: ["duplicate", "late"] }, []],
+  ])("%j leave out only these duplicates: %j", (faults, expected) => {
+    const scenario = scenarioWith({ responds }, faults)
+    const result = shake(scenario, { seed: 1, numRuns: 8 })
+    const text = formatPass({ ...result, verdict: "holds", scenario, seed: 1, design: {} }).join(" ")
+    const [, leftOut = ""] = text.replace(/\s+/g, " ").split("left out: ")
+    expect(leftOut.match(/(?:old |prompt )?duplicate\w*/g) ?? []).toEqual(expected)
+  })
+
   it.each([
     [{ exclude: ["crsh"] }, "pings: unknown fault to exclude 'crsh'; did you mean crash?"],
     [{ include: "crash" }, "faults.include must be a list"],
