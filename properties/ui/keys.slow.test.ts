@@ -134,7 +134,7 @@ describe("s", () => {
 
   it("searches the storm of a quiet system, until the user sets parameters", () => {
     expect(new User(toSystem("dynamo")).does("s").screen).toContain("dynamo/storm")
-    const { screen } = new User(toSystem("dynamo"), { search }).does("d down down 1 down 1 enter s end end")
+    const { screen } = new User(toSystem("dynamo"), { search }).does("d p down down 1 down 1 enter s end end")
     expect(screen).toMatch(/COUNTEREXAMPLE.* r=1 w=1/)
     expect(screen, "no lane of a counterexample is empty").not.toMatch(/^│ \w+ +[─│]+ │$/m)
   })

@@ -90,6 +90,17 @@ const fixSection = (controller: Commands): readonly MenuRow[] => {
 const parameterSection = (rows: readonly MenuRow[]): readonly MenuRow[] =>
   rows.length === 0 ? [] : [heading("parameters", "Change values with ← and →, or type them."), ...rows]
 
+/** A row that opens the parameters, or nothing if the system has none. */
+const parameterLink = (controller: Commands, rows: () => readonly MenuRow[]): readonly MenuRow[] => {
+  if (rows().length === 0) return []
+  const menu: Menu = {
+    title: "parameters",
+    hint: "↑↓ select · ←→ change · / filter · enter replay with these values · esc close",
+    rows,
+  }
+  return [{ ...submenu(controller, "parameters", "Change the parameters of the system.", () => menu), key: "p" }]
+}
+
 /** The fix, the relevant choices or all of them, and the parameters. A filter searches all choices. */
 export const designMenu = (controller: Commands, showsAll = false): Menu => {
   const all = choicesOf(controller.session)
@@ -107,8 +118,9 @@ export const designMenu = (controller: Commands, showsAll = false): Menu => {
       if (showsAll) return [...fix, ...designRows(controller, all), ...parameters]
       const choices = designRows(controller, relevant).filter((row) => !repeatsFix(row))
       if (relevant.length < all.length) choices.push(more)
-      // A quiet session is about no choice in particular, so its list of them is long.
-      return controller.session.isQuiet ? [...fix, ...parameters, ...choices] : [...fix, ...choices, ...parameters]
+      if (!controller.session.isQuiet || all.length === 0) return [...fix, ...choices, ...parameters]
+      // A quiet session is about no choice in particular, so its list of them is long. Either list would push the other off the first page.
+      return [...fix, ...parameterLink(controller, editedParameters), ...choices]
     },
   }
 }
