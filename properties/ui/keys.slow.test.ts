@@ -184,12 +184,17 @@ it.each<readonly [string, () => User]>([
   expect(user.does("r").keyBar).not.toContain("r restart")
 })
 
-it.each(["replication/split-brain", "replication/failover"])("the card of %s offers space, which continues", (name) => {
+it.each([
+  ["replication/split-brain", "finish, next seed", 2],
+  ["replication/failover", "continue", 1],
+])("the card of %s offers space to %s", (name, label, seedAfterwards) => {
   const user = new User(toRun(name))
   for (let stops = 0; stops < 9 && !user.keyBar.includes("esc close"); stops++) user.does("space wait")
   const wide = canvasOf(TopScreen, { scene: user.navigator.scene(), width: 120, height: 40 }).toString()
-  expect(wide.split("\n").at(-1)).toMatch(/space continue.*esc close/)
+  expect(wide.split("\n").at(-1)).toMatch(new RegExp(`space ${label} .*esc close`))
   expect(user.does("space").keyBar).toContain("space pause")
+  const { top } = user.does("5s").navigator
+  expect(top?._tag === "run" && top.model.session.run.input.seed).toBe(seedAfterwards)
 })
 
 it("a narrow key bar keeps the tiers of the quiet cluster, and the selection of a board that plays", () => {
