@@ -62,7 +62,7 @@ it("then prints one line every 15 s, and shrinks as a quick failure does, which 
   expect(await failureOf(5000)).toBe(quick)
   expect(printed.slice(0, 3).map(({ at }) => at)).toEqual([20_000, 35_000, 50_000])
   expect(printed[1]?.text).toMatch(
-    /^snowglobe: still shrinking after 20 s: \d steps? in 4 attempts, now at 1 call and 1 fault\.\n$/,
+    /^snowglobe: still shrinking after 20 s: shrunk \d times? in 4 attempts, now at 1 call and 1 fault\.\n$/,
   )
 })
 

@@ -10,7 +10,10 @@ import { describeViolation, noViolation } from "./describe-run.ts"
 /** How long shrinking stays silent, and the time between two lines of progress, in milliseconds of real time. */
 const [quietMillis, progressMillis] = [3000, 15_000]
 
-const advice = `To shrink faster, generate times in steps of 50 ms: see "Slow shrinking" in Snowglobe's demos/guide/property-based-testing.md.`
+const advice = [
+  "Times in steps of 50 ms usually shrink faster, and endOnFailure: true skips shrinking.",
+  `See "Slow shrinking" in Snowglobe's demos/guide/property-based-testing.md.`,
+]
 
 const sizeOf = ({ input: { operations, faults } }: RunResult): string =>
   `${plural(operations.length, "call")} and ${plural(faults.length, "fault")}`
@@ -59,13 +62,13 @@ export class ShrinkProgress {
       `a property of ${name} has failed in run ${this.#failedRun}. fast-check is shrinking its input, which can take minutes.`,
       `The smallest failure so far has ${sizeOf(smallest)}.`,
       ...linesAbout(smallest),
-      advice,
+      ...advice,
     )
   }
 
   #printProgress(smallest: RunResult, now: number): void {
     const seconds = Math.round((now - this.#startedAt) / 1000)
-    const work = `${plural(this.steps, "step")} in ${plural(this.#attempts, "attempt")}`
+    const work = `shrunk ${plural(this.steps, "time")} in ${plural(this.#attempts, "attempt")}`
     print(`still shrinking after ${seconds} s: ${work}, now at ${sizeOf(smallest)}.`)
   }
 }
