@@ -119,7 +119,7 @@ describe("the report of a failed call", () => {
 
   it("names the options startup and ready if the same calls pass later", async () => {
     const { because, text } = await reportUnder(scenarioWith({ app: late }, available), "none")
-    expect(text).toMatch(/HINT The same calls pass if they come 120 s later\. .* option startup, .* option ready\./)
+    expect(text).toMatch(/HINT The same calls pass if they come \d+ s later\. .* option startup, .* option ready\./)
     expect(because).not.toContain("startup")
   })
 

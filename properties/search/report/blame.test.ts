@@ -56,10 +56,11 @@ it.each([
 
 const Gets = RpcGroup.make(Rpc.make("get"))
 
-/** A server that ignores every call in its first `millis` ms. */
-const hintIfIgnoringFor = (millis: number, design: Design = {}) => {
+/** A server that ignores every call in its first `millis` ms, from the time `from` on. */
+const hintIfIgnoringFor = (millis: number, design: Design = {}, from = 0) => {
+  const isIgnored = (time: number) => time >= from && time < millis
   const handlers = Effect.map(Clock.currentTimeMillis, (start) => ({
-    get: () => Effect.flatMap(Clock.currentTimeMillis, (now) => (now - start < millis ? Effect.never : Effect.void)),
+    get: () => Effect.flatMap(Clock.currentTimeMillis, (now) => (isIgnored(now - start) ? Effect.never : Effect.void)),
   }))
   const system = defineSystem({
     name: "cold",
@@ -81,7 +82,8 @@ it("HINT names the option startup, and no option of Node programs, for a slow st
     { numRuns: 10 },
   ))
 
-it("HINT blames no slow start if later calls fail too, or if the design has a declared flaw", () => {
+it("HINT blames no slow start if later calls fail too, if earlier ones pass, or if the design has a declared flaw", () => {
   expect(hintIfIgnoringFor(Number.POSITIVE_INFINITY)).toBeUndefined()
+  expect(hintIfIgnoringFor(300, {}, 90)).toBeUndefined()
   expect(hintIfIgnoringFor(300, { locks: "bad" })).toBeUndefined()
 })

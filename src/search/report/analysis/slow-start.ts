@@ -4,13 +4,13 @@
  */
 
 import { declarationOf, isCorrect } from "#simulator/kit"
-import { type Input, postponeInput, type RunResult, resolveSetup, unmetConstraints } from "#simulator/run"
+import { firstCallOf, type Input, postponeInput, type RunResult, resolveSetup, unmetConstraints } from "#simulator/run"
 import { formatDuration } from "#simulator/world"
 import type { ViolatedInvariant } from "./happened-before.ts"
 import { extendedRun } from "./reruns.ts"
 
 /** How much later the reruns make their calls, in microseconds. The last delay outlasts the minute that a search waits for a Node program. */
-const delays = [1_000_000, 10_000_000, 120_000_000]
+const delays = [1_000_000, 10_000_000, 30_000_000, 60_000_000, 120_000_000]
 
 const hasDeclaredFlaw = ({ scenario, input }: RunResult): boolean =>
   !isCorrect(declarationOf(scenario.system, resolveSetup(scenario, input).design)) ||
@@ -23,16 +23,23 @@ const upTo = (input: Input, last: number): Input => ({
   faults: input.faults.filter(({ at }) => at <= last),
 })
 
-/** The hint about a slow start. It is undefined if the design is flawed, or unless the same calls pass when they come later. */
+/** Moves the calls to half the time of the first one. */
+const withEarlierCalls = (input: Input): Input => {
+  const by = Math.floor(firstCallOf(input) / 2)
+  return { ...input, operations: input.operations.map((operation) => ({ ...operation, at: operation.at - by })) }
+}
+
+/** The hint about a slow start. It needs a design without a declared flaw, and calls that pass if they come later, but not earlier. */
 export const slowStartHintOf = (result: RunResult, { name, violation }: ViolatedInvariant): string | undefined => {
   if (violation.mayBeStarting !== true || hasDeclaredFlaw(result)) return undefined
   const { scenario, input, events } = result
-  const passesAfter = (delay: number) => {
-    const later = extendedRun(scenario, postponeInput(upTo(input, violation.at), delay), name, events)
-    return later?.invariants.some((each) => each.name === name && each.verdict === "holds") === true
+  const failing = upTo(input, violation.at)
+  const passes = (moved: Input) => {
+    const rerun = extendedRun(scenario, moved, name, events)
+    return rerun?.invariants.some((each) => each.name === name && each.verdict === "holds") === true
   }
-  const delay = delays.find(passesAfter)
-  if (delay === undefined) return undefined
+  const delay = delays.find((each) => passes(postponeInput(failing, each)))
+  if (delay === undefined || passes(withEarlierCalls(failing))) return undefined
   const ready = scenario.system.needsPromises ? ", or give the program's role the option ready" : ""
   return `The same calls pass if they come ${formatDuration(delay)} later. If the system was still starting, give the invariant the option startup${ready}.`
 }
