@@ -23,6 +23,11 @@ const withStore = (
   return scenarioWith(nodes as Spec["nodes"], { designs: { store: { values } }, invariants })
 }
 
+const keptAndAvailable: Spec["invariants"] = ({ available, facts }) => ({
+  kept: always("Every call is kept.", ({ on, check }) => on(facts("kept"), (isKept) => check(isKept === true))),
+  available: available("Calls succeed."),
+})
+
 /** The flawed design loses every call that it serves after 300 ms. The correct one starts in `millis`. */
 const storeWith = (millis: number, flawedMillis = 0): Scenario => {
   const app = async ({ design, record }: Context) => {
@@ -30,11 +35,7 @@ const storeWith = (millis: number, flawedMillis = 0): Scenario => {
     if (isCorrect || flawedMillis > 0) await sleep(isCorrect ? millis : flawedMillis)
     echo(() => record("kept", isCorrect || performance.now() < 300))
   }
-  const invariants: Spec["invariants"] = ({ available, facts }) => ({
-    kept: always("Every call is kept.", ({ on, check }) => on(facts("kept"), (isKept) => check(isKept === true))),
-    available: available("Calls succeed."),
-  })
-  const { system } = withStore({ app, other: db }, "kept", invariants)
+  const { system } = withStore({ app, other: db }, "kept", keptAndAvailable)
   return defineScenario({ system, design: { store: "memory" } })
 }
 
@@ -86,9 +87,38 @@ describe("the card", () => {
     expect(fixTextOf(card)).toMatch(/^No fix is known/)
   })
 
+  /** The server of a `flawed` design loses the calls in the first 400 ms of each `period`. With `store=file`, `slow` starts in 700 ms. */
+  const fixOfPeriodicBug = async (period: number, flawed: readonly string[], slow: "app" | "other") => {
+    const start = (node: string, { design }: Context) => sleep(node === slow && design.store === "file" ? 700 : 1)
+    const app = async (context: Context) => {
+      const isFlawed = flawed.includes(`${context.design.store}`)
+      await start("app", context)
+      echo(() => context.record("kept", !isFlawed || performance.now() % period > 400))
+    }
+    const other = (context: Context) => start("other", context).then(db)
+    const scenario = withStore({ app, other }, "kept", keptAndAvailable)
+    return fixTextOf(await cardFor(scenario, { ...withCallsAt(scenario, [100]), design: { store: "memory" } }))
+  }
+
+  it.each([1000, 2000, 7777])("confirms no fix by a delay that alone avoids a bug of every %i ms", async (period) => {
+    expect(await fixOfPeriodicBug(period, ["memory", "file"], "other")).toMatch(
+      /^No fix is known.* fails on this input too/,
+    )
+  })
+
+  it.each([
+    [1000, /^It uses a file\..* by 1 s\.$/],
+    [2000, /^It uses a file\..* by 10 s\.$/],
+    [7777, /^store=file \(unconfirmed\): It uses a file\. It starts too slowly for this input/],
+  ])("does not accuse the slower fix of a bug of every %i ms", async (period, text) => {
+    expect(await fixOfPeriodicBug(period, ["memory"], "app")).toMatch(text)
+  })
+
   it("does not call a design a fix if only the delay hides its bug of the start", async () => {
     const other = ({ design }: Context) => sleep(design.store === "file" ? 500 : 1).then(db)
-    const scenario = withStore({ app: setsUp, other }, "has-data", hasData)
+    const app = (context: Context) =>
+      context.design.store === "file" ? setsUp(context) : context.record("started", false)
+    const scenario = withStore({ app, other }, "has-data", hasData)
     const input = withCallsAt(scenario, [100], [{ id: "f1", kind: "kill", target: "app", at: 20_000, for: 1 }])
     const card = await cardFor(scenario, { ...input, design: { store: "memory" } }, "has-data")
     expect(fixTextOf(card)).toMatch(/^No fix is known.* fails on this input too/)
@@ -126,4 +156,15 @@ describe("the terminal UI", () => {
       expect([flawed.verdict, firstCallOf(flawed.input)]).toEqual(["violated", firstCall])
     }),
   )
+
+  it("shows the violation again if the user returns from the fix to the flawed design", () =>
+    outsidePromises(() => {
+      const controller = atCard(new Session(scenario, { input: withCallsAt(scenario, [400]) }))
+      for (const store of ["file", "memory"]) {
+        controller.redesign({ store })
+        settle(wait(controller, 20_000))
+      }
+      expect(controller.narrator.card?.fix).toMatchObject({ setting: "store=file" })
+      expect(controller.session.end().result.verdict).toBe("violated")
+    }))
 })

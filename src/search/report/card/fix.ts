@@ -38,8 +38,9 @@ import { type Rerunner, violationsOf } from "./rerunner.ts"
  * - `trades`: the invariant holds, and another one is violated.
  * - `avoids`: like `passes`, but the situation that the invariant checks no longer arises.
  * - `unchecked`: nothing is violated, but the invariant gets no verdict for another reason.
+ * - `early`: like `trades`, but the calls come before the nodes are ready, and the violation does not survive a delay.
  */
-type Outcome = "passes" | "avoids" | "lucky" | "flawed" | "trades" | "unchecked" | "fails"
+type Outcome = "passes" | "avoids" | "lucky" | "flawed" | "trades" | "unchecked" | "early" | "fails"
 
 export interface Attempt {
   /** Design values or parameters, by name. */
@@ -61,6 +62,9 @@ export interface FixSearch {
 
 /** After it has found a fix, the search tries alternatives until it has used this many events. */
 const alternativeEvents = 50_000
+
+/** A delay is rounded up to each of these in turn, in microseconds. A round one keeps the calls in phase with most periodic timers. */
+const delayGrains = [1, 1_000_000, 10_000_000]
 
 /** A design choice and a parameter may have the same name. The change is then to the parameter if its value is a number. */
 export const isParameterChange = ({ system }: Scenario, name: string, value: string): boolean =>
@@ -162,7 +166,8 @@ const resetsOf = (scenario: Scenario, input: Input): readonly Design[] => {
 const unrefutedReset = (scenario: Scenario, input: Input, invariant: string, attempts: readonly Attempt[]) =>
   resetsOf(scenario, input).find((change) => {
     const { outcome = "unchecked" } = attemptOf(change, attempts) ?? {}
-    return outcome === "unchecked" && !isKnownToViolate(scenario, withChange(scenario, input, change), invariant)
+    const isUnrefuted = outcome === "unchecked" || outcome === "early"
+    return isUnrefuted && !isKnownToViolate(scenario, withChange(scenario, input, change), invariant)
   })
 
 const attemptOf = (change: Design, attempts: readonly Attempt[]): Attempt | undefined =>
@@ -190,6 +195,15 @@ export function* findFix(
   const others: Attempt[] = []
   const check = (changed: Input) => rerunner.checked(changed)
 
+  /** The delay for a change that starts `needed` microseconds later. A delay that ends the violation by itself would confirm any fix. */
+  function* harmlessDelay(needed: number): Interruptible<number> {
+    if (needed === 0) return 0
+    for (const delay of new Set(delayGrains.map((grain) => Math.ceil(needed / grain) * grain))) {
+      if (yield* rerunner.violates(postponeInput(input, delay), invariant)) return delay
+    }
+    return 0
+  }
+
   /** A fault before the first call may show a bug of the start, which it would miss if it were postponed with the calls. */
   function* failsDuringStart(changed: Input, delay: number): Interruptible<boolean> {
     const duringStart = delay > 0 ? postponeAfterStart(changed, delay) : undefined
@@ -199,14 +213,18 @@ export function* findFix(
   /** It returns undefined if the event budget is used up. */
   function* attempt(change: Design, runIfCorrect: Rerunner["checked"]): Interruptible<Attempt | undefined> {
     const changed = withChange(scenario, input, change)
-    const delay = startDelayOf(scenario, input, changed)
+    const needed = startDelayOf(scenario, input, changed)
+    const delay = yield* harmlessDelay(needed)
     if (yield* failsDuringStart(changed, delay)) return { change, delay, outcome: "fails", violated: invariant }
     const [flaw] = flawsOf(scenario, input, change)
     const declared = declaredOutcome(flaw, isKnownToViolate(scenario, changed, invariant), change === preferred)
     const postponed = postponeInput(changed, delay)
     const result = yield* declared === "passes" ? runIfCorrect(postponed) : check(postponed)
     if (result === undefined) return undefined
-    return { change, delay, outcome: outcomeOf(result, invariant, declared), violated: violationsOf(result)[0] ?? flaw }
+    const outcome = outcomeOf(result, invariant, declared)
+    // Without its delay, the change may violate another invariant only because its nodes are not ready.
+    if (outcome === "trades" && delay < needed) return { change, delay, outcome: "early" }
+    return { change, delay, outcome, violated: violationsOf(result)[0] ?? flaw }
   }
 
   function* alternativesTo(fix: Design, untried: readonly Design[]): Interruptible<readonly Attempt[]> {
@@ -271,6 +289,12 @@ export const describeStrongRule = (
   return `A correct design violates ${invariant} on this input, so the rule may be too strong.`
 }
 
+const whyUnconfirmed = (attempt: Attempt | undefined): string => {
+  if (attempt === undefined) return "This input was not run with it."
+  if (attempt.outcome === "early") return "It starts too slowly for this input, and later calls pass without it too."
+  return "With it, this input violates nothing, but the invariant gets no verdict."
+}
+
 /**
  * What a card says if no run has confirmed a fix: the default design as an unconfirmed fix, or why there is none. It is undefined for a
  * system without design choices.
@@ -285,10 +309,7 @@ export const describeMissingFix = (
     const descriptions = Object.entries(reset).flatMap(
       ([name, value]) => scenario.system.designs[name]?.values[value]?.description ?? [],
     )
-    const doubt =
-      attemptOf(reset, attempts)?.outcome === "unchecked"
-        ? "With it, this input violates nothing, but the invariant gets no verdict."
-        : "This input was not run with it."
+    const doubt = whyUnconfirmed(attemptOf(reset, attempts))
     return [`${spellDesign(reset)} (unconfirmed):`, ...descriptions, doubt].join(" ")
   }
   if (choicesOf(scenario, input).length === 0) return undefined
@@ -306,6 +327,7 @@ const wording: Readonly<Record<Outcome, readonly [mark: CardLine["mark"], one: s
   flawed: ["partly", "fixes it, but can violate", "fix it, but can violate"],
   trades: ["partly", "fixes it, but violates", "fix it, but violate"],
   unchecked: ["partly", "leaves too little to check", "leave too little to check"],
+  early: ["partly", "starts too slowly for this input", "start too slowly for this input"],
   fails: ["fails", "does not fix it", "do not fix it"],
 }
 
