@@ -187,6 +187,7 @@ it.each<readonly [string, () => User]>([
 it.each([
   ["replication/split-brain", "finish, next seed", 2],
   ["replication/failover", "continue", 1],
+  ["web/too-many-connections", "continue", 1],
 ])("the card of %s offers space to %s", (name, label, seedAfterwards) => {
   const user = new User(toRun(name))
   for (let stops = 0; stops < 9 && !user.keyBar.includes("esc close"); stops++) user.does("space wait")

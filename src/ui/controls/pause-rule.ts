@@ -14,6 +14,14 @@ const isSideEffect = (session: Session, invariant: string): boolean => {
   return breaks.some((each) => isSubject(session, each)) && Object.hasOwn(canBreak, invariant)
 }
 
+/** Whether the design is declared to violate a further subject of the scenario, which will pause the run. */
+export const expectsViolation = (session: Session): boolean => {
+  const { breaks } = declarationOf(session.scenario.system, session.run.setup.design)
+  const hasHappened = (invariant: string) =>
+    session.violations.some(({ name, at }) => name === invariant && at <= session.at)
+  return breaks.some((each) => isSubject(session, each) && !hasHappened(each))
+}
+
 /** Whether the user has changed the run since a violation, or at all if there is none. */
 const hasUserActedSince = ({ actions, isChanged }: Session, previous: ViolationInfo | undefined): boolean =>
   previous === undefined ? isChanged || actions.length > 0 : actions.some(({ at }) => at > previous.at)

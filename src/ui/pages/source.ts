@@ -42,7 +42,7 @@ export const sourcePage = async (
     if (lines.length > 0) lines.push([], [])
     lines.push(...listing)
   }
-  if (lines.length === 0) return { title: "source", lines: ["Both sides of the card run the default design."] }
+  if (lines.length === 0) return { title: "source", lines: ["The card names no design other than the default."] }
   const has = (wanted: ListingStyle) => (line: ListingLine) => line.some(([style]) => style === wanted)
   const code = Math.max(0, lines.findIndex(has("keyword")))
   return {
