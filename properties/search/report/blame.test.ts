@@ -57,7 +57,7 @@ it.each([
 const Gets = RpcGroup.make(Rpc.make("get"))
 
 /** A server that ignores every call in its first `millis` ms, from the time `from` on. */
-const hintIfIgnoringFor = (millis: number, design: Design = {}, from = 0) => {
+const hintIfIgnoringFor = (millis: number, design: Design = {}, from = 0, startup = 0) => {
   const isIgnored = (time: number) => time >= from && time < millis
   const handlers = Effect.map(Clock.currentTimeMillis, (start) => ({
     get: () => Effect.flatMap(Clock.currentTimeMillis, (now) => (isIgnored(now - start) ? Effect.never : Effect.void)),
@@ -69,7 +69,7 @@ const hintIfIgnoringFor = (millis: number, design: Design = {}, from = 0) => {
     nodes: { server: serve(Gets, handlers) },
     calls: Gets,
     client: client(Gets, "server"),
-    invariants: { available: available("Calls succeed.", Gets) },
+    invariants: { available: available("Calls succeed.", Gets, { startup }) },
   })
   return reportUnder(system, design, "available").hint
 }
@@ -81,6 +81,9 @@ it("HINT names the option startup, and no option of Node programs, for a slow st
     }),
     { numRuns: 10 },
   ))
+
+it("HINT stays if the option startup is a little too short", () =>
+  expect(hintIfIgnoringFor(150, {}, 0, 100)).toContain("the option startup"))
 
 it("HINT blames no slow start if later calls fail too, if earlier ones pass, or if the design has a declared flaw", () => {
   expect(hintIfIgnoringFor(Number.POSITIVE_INFINITY)).toBeUndefined()

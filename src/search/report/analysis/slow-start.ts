@@ -29,17 +29,21 @@ const withEarlierCalls = (input: Input): Input => {
   return { ...input, operations: input.operations.map((operation) => ({ ...operation, at: operation.at - by })) }
 }
 
-/** The hint about a slow start. It needs a design without a declared flaw, and calls that pass if they come later, but not earlier. */
+/** The hint about a slow start. It needs a design without a declared flaw, and calls that pass if they come later, but fail earlier too. */
 export const slowStartHintOf = (result: RunResult, { name, violation }: ViolatedInvariant): string | undefined => {
   if (violation.mayBeStarting !== true || hasDeclaredFlaw(result)) return undefined
   const { scenario, input, events } = result
   const failing = upTo(input, violation.at)
-  const passes = (moved: Input) => {
-    const rerun = extendedRun(scenario, moved, name, events)
-    return rerun?.invariants.some((each) => each.name === name && each.verdict === "holds") === true
+  const passesAfter = (delay: number) => {
+    const later = extendedRun(scenario, postponeInput(failing, delay), name, events)
+    return later?.invariants.some((each) => each.name === name && each.verdict === "holds") === true
   }
-  const delay = delays.find((each) => passes(postponeInput(failing, each)))
-  if (delay === undefined || passes(withEarlierCalls(failing))) return undefined
+  const delay = delays.find(passesAfter)
+  if (delay === undefined) return undefined
+
+  // The option `startup` may excuse earlier calls, so the verdict would not show whether they succeed.
+  const earlier = extendedRun(scenario, withEarlierCalls(failing), name, events)
+  if (earlier !== undefined && earlier.calls.succeeded === earlier.calls.started) return undefined
   const ready = scenario.system.needsPromises ? ", or give the program's role the option ready" : ""
   return `The same calls pass if they come ${formatDuration(delay)} later. If the system was still starting, give the invariant the option startup${ready}.`
 }
