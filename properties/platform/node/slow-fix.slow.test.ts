@@ -1,4 +1,5 @@
 /** A fix may start more slowly than the design that it replaces. Its card and its replay then postpone the input. */
+import { createServer } from "node:net"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { cardOf } from "#search/report"
@@ -112,6 +113,30 @@ describe("the card", () => {
     [7777, /^store=file \(unconfirmed\): It uses a file\. It starts too slowly for this input/],
   ])("does not accuse the slower fix of a bug of every %i ms", async (period, text) => {
     expect(await fixOfPeriodicBug(period, ["memory"], "app")).toMatch(text)
+  })
+
+  it("postpones nothing if the calls do not need the slower node", async () =>
+    expect(await fixOfPeriodicBug(2000, ["memory"], "other")).toBe("It uses a file."))
+
+  it("confirms no fix whose slower start only shifts the timer of the same bug", async () => {
+    const app = async ({ design, record }: Context) => {
+      await sleep(design.store === "file" ? 700 : 1)
+      const start = performance.now()
+      echo(() => record("kept", (performance.now() - start) % 2000 > 400))
+    }
+    const scenario = withStore({ app }, "kept", keptAndAvailable)
+    const card = await cardFor(scenario, { ...withCallsAt(scenario, [100]), design: { store: "memory" } })
+    expect(fixTextOf(card)).toMatch(/^No fix is known.* fails on this input too/)
+  })
+
+  it("does not excuse a violation that a slower design also has once it is ready", async () => {
+    const app = ({ design, record }: Context) =>
+      design.store === "file"
+        ? sleep(700).then(() => void createServer((socket) => socket.end()).listen(7))
+        : echo(() => record("kept", performance.now() > 400))
+    const scenario = withStore({ app }, "kept", keptAndAvailable)
+    const card = await cardFor(scenario, { ...withCallsAt(scenario, [100]), design: { store: "memory" } })
+    expect(fixTextOf(card)).toMatch(/^No fix is known.* violates available/)
   })
 
   it("does not call a design a fix if only the delay hides its bug of the start", async () => {

@@ -1,25 +1,14 @@
 /** Finds the fix of a violation by rerunning its input under other designs. A fix violates nothing, and is declared correct. */
 
-import { postponeAfterStart } from "#search"
-import {
-  DefinitionError,
-  type Design,
-  declarationOf,
-  isCorrect,
-  parseDesign,
-  spellDesign,
-  violatedBy,
-} from "#simulator/kit"
+import { type Design, declarationOf, isCorrect, parseDesign, spellDesign, violatedBy } from "#simulator/kit"
 import {
   addedInvariantsOf,
   applyConstraints,
   type CardLine,
   endedWithoutVerdict,
-  firstCallOf,
   type Input,
   postponeInput,
   type RunResult,
-  readyAt,
   resizeInput,
   resolveSetup,
   type Scenario,
@@ -28,6 +17,7 @@ import {
 } from "#simulator/run"
 import type { Interruptible } from "#simulator/util"
 import { type Rerunner, violationsOf } from "./rerunner.ts"
+import { failsDuringStart, harmlessDelay, neededDelay } from "./start-delay.ts"
 
 /**
  * How the input fares after a change.
@@ -38,7 +28,7 @@ import { type Rerunner, violationsOf } from "./rerunner.ts"
  * - `trades`: the invariant holds, and another one is violated.
  * - `avoids`: like `passes`, but the situation that the invariant checks no longer arises.
  * - `unchecked`: nothing is violated, but the invariant gets no verdict for another reason.
- * - `early`: like `trades`, but the calls come before the nodes are ready, and the violation does not survive a delay.
+ * - `early`: calls fail before the nodes are ready, and a later run passes, but no rerun shows that the violation survives that delay.
  */
 type Outcome = "passes" | "avoids" | "lucky" | "flawed" | "trades" | "unchecked" | "early" | "fails"
 
@@ -48,6 +38,7 @@ export interface Attempt {
   /** How far the input was postponed for the change, in microseconds. */
   readonly delay: number
   readonly outcome: Outcome
+  readonly hasFailedCalls: boolean
   /** The first invariant that the run violates, or else one that the change is declared to violate in other runs. */
   readonly violated?: string | undefined
 }
@@ -62,9 +53,6 @@ export interface FixSearch {
 
 /** After it has found a fix, the search tries alternatives until it has used this many events. */
 const alternativeEvents = 50_000
-
-/** A delay is rounded up to each of these in turn, in microseconds. A round one keeps the calls in phase with most periodic timers. */
-const delayGrains = [1, 1_000_000, 10_000_000]
 
 /** A design choice and a parameter may have the same name. The change is then to the parameter if its value is a number. */
 export const isParameterChange = ({ system }: Scenario, name: string, value: string): boolean =>
@@ -81,24 +69,6 @@ export const withChange = (scenario: Scenario, input: Input, change: Design): In
   const error = validateDesignAndSize(scenario, changed)
   if (error !== undefined) throw new Error(`${scenario.name} cannot run with ${spellDesign(change)}: ${error}`)
   return changed
-}
-
-/**
- * How far an input must be postponed if its nodes start more slowly after a change, in microseconds. A call that was early already may be
- * the point of the input, so it stays as early as it was.
- */
-const startDelayOf = (scenario: Scenario, input: Input, changed: Input): number => {
-  if (input.operations.length === 0) return 0
-  try {
-    const missing = readyAt(scenario, changed) - firstCallOf(input)
-    if (missing <= 0) return 0
-    const alreadyMissing = Math.max(0, readyAt(scenario, input) - firstCallOf(input))
-    return Math.max(0, missing - alreadyMissing)
-  } catch (error) {
-    // No delay helps a node that never gets ready. The rerun shows what that does to the calls.
-    if (error instanceof DefinitionError) return 0
-    throw error
-  }
 }
 
 /** Every design choice of an input, with its name and its value. */
@@ -173,6 +143,38 @@ const unrefutedReset = (scenario: Scenario, input: Input, invariant: string, att
 const attemptOf = (change: Design, attempts: readonly Attempt[]): Attempt | undefined =>
   attempts.find((each) => spellDesign(each.change) === spellDesign(change))
 
+/** Runs a changed input `delay` microseconds later. It returns undefined if the event budget is used up. */
+type DelayedAttempt = (delay: number) => Interruptible<Attempt | undefined>
+
+const isViolation = ({ outcome }: Attempt): boolean => outcome === "fails" || outcome === "trades"
+
+/** Tries a change at the input's own times, and then later if its nodes may not have been ready. The first result stands if the budget ends. */
+function* attemptWhenReady(
+  rerunner: Rerunner,
+  input: Input,
+  changed: Input,
+  invariant: string,
+  after: DelayedAttempt,
+): Interruptible<Attempt | undefined> {
+  const asGiven = yield* after(0)
+  if (asGiven === undefined || !(isViolation(asGiven) || asGiven.hasFailedCalls)) return asGiven
+  const needed = neededDelay(rerunner.scenario, input, changed)
+  if (needed === 0) return asGiven
+
+  // A violation with ready nodes is the design's own.
+  const whenReady = yield* after(needed)
+  if (whenReady === undefined) return asGiven
+  if (isViolation(whenReady)) return whenReady
+  if (yield* failsDuringStart(rerunner, changed, invariant, needed))
+    return { ...whenReady, outcome: "fails", violated: invariant }
+
+  // A pass counts only at a delay that the violation survives.
+  const delay = yield* harmlessDelay(rerunner, input, invariant, needed)
+  const confirmed = delay === undefined ? undefined : yield* after(delay)
+  if (confirmed !== undefined) return confirmed
+  return isViolation(asGiven) && asGiven.hasFailedCalls ? { ...whenReady, outcome: "early" } : asGiven
+}
+
 /**
  * Tries the preferred change, the nearest correct value of each flaw, the changes towards the default design, and then all other values.
  * `runCandidate` runs a change that may become the fix, so that the caller can keep its trace.
@@ -195,36 +197,20 @@ export function* findFix(
   const others: Attempt[] = []
   const check = (changed: Input) => rerunner.checked(changed)
 
-  /** The delay for a change that starts `needed` microseconds later. A delay that ends the violation by itself would confirm any fix. */
-  function* harmlessDelay(needed: number): Interruptible<number> {
-    if (needed === 0) return 0
-    for (const delay of new Set(delayGrains.map((grain) => Math.ceil(needed / grain) * grain))) {
-      if (yield* rerunner.violates(postponeInput(input, delay), invariant)) return delay
-    }
-    return 0
-  }
-
-  /** A fault before the first call may show a bug of the start, which it would miss if it were postponed with the calls. */
-  function* failsDuringStart(changed: Input, delay: number): Interruptible<boolean> {
-    const duringStart = delay > 0 ? postponeAfterStart(changed, delay) : undefined
-    return duringStart !== undefined && (yield* rerunner.violates(duringStart, invariant)) === true
-  }
-
   /** It returns undefined if the event budget is used up. */
   function* attempt(change: Design, runIfCorrect: Rerunner["checked"]): Interruptible<Attempt | undefined> {
     const changed = withChange(scenario, input, change)
-    const needed = startDelayOf(scenario, input, changed)
-    const delay = yield* harmlessDelay(needed)
-    if (yield* failsDuringStart(changed, delay)) return { change, delay, outcome: "fails", violated: invariant }
     const [flaw] = flawsOf(scenario, input, change)
     const declared = declaredOutcome(flaw, isKnownToViolate(scenario, changed, invariant), change === preferred)
-    const postponed = postponeInput(changed, delay)
-    const result = yield* declared === "passes" ? runIfCorrect(postponed) : check(postponed)
-    if (result === undefined) return undefined
-    const outcome = outcomeOf(result, invariant, declared)
-    // Without its delay, the change may violate another invariant only because its nodes are not ready.
-    if (outcome === "trades" && delay < needed) return { change, delay, outcome: "early" }
-    return { change, delay, outcome, violated: violationsOf(result)[0] ?? flaw }
+    function* after(delay: number): ReturnType<DelayedAttempt> {
+      const postponed = postponeInput(changed, delay)
+      const result = yield* declared === "passes" ? runIfCorrect(postponed) : check(postponed)
+      if (result === undefined) return undefined
+      const [violated = flaw] = violationsOf(result)
+      const hasFailedCalls = result.calls.succeeded < result.calls.started
+      return { change, delay, outcome: outcomeOf(result, invariant, declared), violated, hasFailedCalls }
+    }
+    return yield* attemptWhenReady(rerunner, input, changed, invariant, after)
   }
 
   function* alternativesTo(fix: Design, untried: readonly Design[]): Interruptible<readonly Attempt[]> {
@@ -291,7 +277,8 @@ export const describeStrongRule = (
 
 const whyUnconfirmed = (attempt: Attempt | undefined): string => {
   if (attempt === undefined) return "This input was not run with it."
-  if (attempt.outcome === "early") return "It starts too slowly for this input, and later calls pass without it too."
+  if (attempt.outcome === "early")
+    return "It starts too slowly for this input, and a delay alone may end the violation."
   return "With it, this input violates nothing, but the invariant gets no verdict."
 }
 
