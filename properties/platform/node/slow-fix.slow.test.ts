@@ -139,6 +139,21 @@ describe("the card", () => {
     expect(fixTextOf(card)).toMatch(/^No fix is known.* violates available/)
   })
 
+  it.each([
+    ["responds wrongly", "kept"],
+    ["rejects calls", "available"],
+  ])("does not excuse a server that %s at first by the slow start of another node", async (_, invariant) => {
+    const app = async ({ design, record }: Context) => {
+      if (invariant === "kept") return echo(() => record("kept", design.store === "file" && performance.now() > 400))
+      const cold = createServer((socket) => socket.end()).listen(7)
+      return sleep(400).then(() => cold.close(db))
+    }
+    const other = ({ design }: Context) => sleep(design.store === "file" ? 700 : 1).then(db)
+    const scenario = withStore({ app, other }, invariant, keptAndAvailable)
+    const card = await cardFor(scenario, { ...withCallsAt(scenario, [100]), design: { store: "memory" } }, invariant)
+    expect(fixTextOf(card)).toMatch(/^No fix is known.* fails on this input too/)
+  })
+
   it("does not call a design a fix if only the delay hides its bug of the start", async () => {
     const other = ({ design }: Context) => sleep(design.store === "file" ? 500 : 1).then(db)
     const app = (context: Context) =>

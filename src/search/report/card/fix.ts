@@ -28,7 +28,7 @@ import { failsDuringStart, harmlessDelay, neededDelay } from "./start-delay.ts"
  * - `trades`: the invariant holds, and another one is violated.
  * - `avoids`: like `passes`, but the situation that the invariant checks no longer arises.
  * - `unchecked`: nothing is violated, but the invariant gets no verdict for another reason.
- * - `early`: calls fail before the nodes are ready, and a later run passes, but no rerun shows that the violation survives that delay.
+ * - `early`: like `trades`, but calls fail before the nodes are ready. A later run passes, though the delay alone may be the reason.
  */
 type Outcome = "passes" | "avoids" | "lucky" | "flawed" | "trades" | "unchecked" | "early" | "fails"
 
@@ -157,7 +157,8 @@ function* attemptWhenReady(
   after: DelayedAttempt,
 ): Interruptible<Attempt | undefined> {
   const asGiven = yield* after(0)
-  if (asGiven === undefined || !(isViolation(asGiven) || asGiven.hasFailedCalls)) return asGiven
+  // A slow start makes calls fail, or miss a deadline. If they all succeed and the same violation remains, the start is no excuse.
+  if (asGiven === undefined || !(asGiven.hasFailedCalls || asGiven.outcome === "trades")) return asGiven
   const needed = neededDelay(rerunner.scenario, input, changed)
   if (needed === 0) return asGiven
 
@@ -172,7 +173,7 @@ function* attemptWhenReady(
   const delay = yield* harmlessDelay(rerunner, input, invariant, needed)
   const confirmed = delay === undefined ? undefined : yield* after(delay)
   if (confirmed !== undefined) return confirmed
-  return isViolation(asGiven) && asGiven.hasFailedCalls ? { ...whenReady, outcome: "early" } : asGiven
+  return asGiven.outcome === "trades" && asGiven.hasFailedCalls ? { ...whenReady, outcome: "early" } : asGiven
 }
 
 /**
