@@ -28,7 +28,7 @@ import { failsDuringStart, harmlessDelay, neededDelay } from "./start-delay.ts"
  * - `trades`: the invariant holds, and another one is violated.
  * - `avoids`: like `passes`, but the situation that the invariant checks no longer arises.
  * - `unchecked`: nothing is violated, but the invariant gets no verdict for another reason.
- * - `early`: like `trades`, but calls fail before the nodes are ready. A later run passes, though the delay alone may be the reason.
+ * - `early`: like `trades`, but calls fail before the nodes are ready. A later run violates nothing, though the delay alone may be the reason.
  */
 type Outcome = "passes" | "avoids" | "lucky" | "flawed" | "trades" | "unchecked" | "early" | "fails"
 
@@ -148,7 +148,7 @@ type DelayedAttempt = (delay: number) => Interruptible<Attempt | undefined>
 
 const isViolation = ({ outcome }: Attempt): boolean => outcome === "fails" || outcome === "trades"
 
-/** Tries a change at the input's own times, and then later if its nodes may not have been ready. The first result stands if the budget ends. */
+/** Tries a change at the input's own times, and then later if its nodes may not have been ready. */
 function* attemptWhenReady(
   rerunner: Rerunner,
   input: Input,
@@ -157,7 +157,7 @@ function* attemptWhenReady(
   after: DelayedAttempt,
 ): Interruptible<Attempt | undefined> {
   const asGiven = yield* after(0)
-  // A slow start makes calls fail, or miss a deadline. If they all succeed and the same violation remains, the start is no excuse.
+  // If all calls succeed and the same violation remains, a delay could hide a bug that both designs have.
   if (asGiven === undefined || !(asGiven.hasFailedCalls || asGiven.outcome === "trades")) return asGiven
   const needed = neededDelay(rerunner.scenario, input, changed)
   if (needed === 0) return asGiven
