@@ -8,7 +8,7 @@ export const specifications = [
     file: "cluster.test.ts",
     system: "cluster",
     bug: "from DNS to the gateway: a customer ignores the record, and always uses us-east",
-    caughtBy: "a customer sees every order once",
+    caughtBy: "a customer sees every confirmed order once",
   },
   {
     file: "wal-replication.test.ts",
