@@ -1,7 +1,6 @@
 /** A student's submission and progress in a lesson, the order of the steps, and the letters that label options. */
 
-import { shellQuote } from "#simulator/run"
-import { launcher } from "#simulator/text"
+import { commandLine, flag } from "#simulator/text"
 import type { Lesson } from "./lesson.ts"
 
 export interface Submission {
@@ -52,9 +51,10 @@ export const isValidSubmission = ({ questions, repairs }: Lesson, { answers = ""
 
 /** The command line that grades a submission again, which a student can hand in. */
 export const submissionCommand = ({ name }: Lesson, { answers = "", solution, repair }: Submission): string =>
-  [
-    `${launcher} lesson ${name}`,
-    ...(answers === "" ? [] : [`--answers ${answers}`]),
-    ...(solution === undefined ? [] : [`--${/^[a-z]+$/.test(solution) ? "picks" : "faults"} ${shellQuote(solution)}`]),
-    ...(repair === undefined ? [] : [`--repair ${repair}`]),
-  ].join(" ")
+  commandLine([
+    "lesson",
+    name,
+    ...flag("answers", answers || undefined),
+    ...flag(/^[a-z]+$/.test(solution ?? "") ? "picks" : "faults", solution),
+    ...flag("repair", repair),
+  ])

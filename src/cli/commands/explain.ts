@@ -7,7 +7,7 @@ import * as Effect from "effect/Effect"
 import * as Result from "effect/Result"
 import { formatDesign, formatOverview, type ListingLine, type ListingStyle, loadSource, textOf } from "#lessons/explain"
 import type { System } from "#simulator/kit"
-import { formatUnknownName, launcher, quote } from "#simulator/text"
+import { commandLine, formatUnknownName, launcher, quote } from "#simulator/text"
 import { systems } from "#systems"
 import { knownListing } from "../load/catalogue.ts"
 import { printLines, Styled, wantsColour } from "../output/console.ts"
@@ -32,7 +32,8 @@ const paint = (line: ListingLine): Styled =>
 /** Parses `CHOICE=VALUE`. */
 const parseValue = ({ name, designs }: System, text: string): Result.Result<readonly [string, string], string> => {
   const [first] = Object.entries(designs)
-  if (first === undefined) return Result.fail(`${name} has no designs; run \`explain ${name}\` for its overview`)
+  if (first === undefined)
+    return Result.fail(`${name} has no designs; for its overview, run ${commandLine(["explain", name])}`)
   const [, choice = "", value] = /^([^=]+)=(.+)$/.exec(text) ?? []
   if (value === undefined)
     return Result.fail(

@@ -10,7 +10,7 @@ import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
 import { cardOf, formatCard } from "#search/report"
 import { parseFaults, type RunResult, run } from "#simulator/run"
-import { launcher } from "#simulator/text"
+import { commandLine, flag, launcher } from "#simulator/text"
 import * as flags from "../flags.ts"
 import { knownScenarios } from "../load/catalogue.ts"
 import { checkOutputFlag } from "../output/files.ts"
@@ -23,6 +23,8 @@ const seed = 1
 const formatIntroduction = (result: RunResult): readonly string[] => {
   const { name, card: spec } = result.scenario
   const card = cardOf(result)
+  const withFault = ["run", name, ...flag("faults", spec?.faults)]
+  const commands = [withFault, [...withFault, ...flag("design", spec?.prefer)], ["shake", name], ["list"]]
   return [
     "SNOWGLOBE  a distributed system you can hold in your hand, and shake.",
     "",
@@ -40,10 +42,7 @@ const formatIntroduction = (result: RunResult): readonly string[] => {
     ...(card === undefined ? [] : formatCard(card, { width: 80 })),
     "",
     "Try it yourself:",
-    `  ${launcher} run ${name} --faults ${spec?.faults}`,
-    `  ${launcher} run ${name} --faults ${spec?.faults} --design ${spec?.prefer}`,
-    `  ${launcher} shake ${name}`,
-    `  ${launcher} list`,
+    ...commands.map((args) => `  ${commandLine(args)}`),
   ]
 }
 

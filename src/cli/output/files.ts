@@ -1,10 +1,10 @@
 /** Protects the user's files from the options that write one. */
 
-import { existsSync, mkdirSync, renameSync, writeFileSync } from "node:fs"
+import { existsSync, lstatSync, mkdirSync, rmSync } from "node:fs"
 import { dirname } from "node:path"
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
-import { checkOutput } from "#simulator/run"
+import { checkOutput, writeFile } from "#simulator/run"
 import { quote } from "#simulator/text"
 import { importedFiles } from "../load/imports.ts"
 import { accept, refuse } from "../usage.ts"
@@ -23,10 +23,9 @@ export const checkOutputFlag = Effect.fnUntraced(function* (
   if (!existsSync(dirname(path))) return yield* refuse(`cannot write ${quote(path)}: its directory does not exist`)
 })
 
-/** Writes one of Snowglobe's own state files. Renaming replaces a link instead of its target, and readers never see half a file. */
+/** Writes one of Snowglobe's own state files. It replaces a link instead of its target, which the user has not named. */
 export const writeState = (path: string, text: string): void => {
   mkdirSync(dirname(path), { recursive: true })
-  const temporary = `${path}.${crypto.randomUUID()}`
-  writeFileSync(temporary, text)
-  renameSync(temporary, path)
+  if (lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink()) rmSync(path)
+  writeFile(path, text)
 }

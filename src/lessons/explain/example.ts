@@ -2,7 +2,7 @@
 
 import { type Design, declarationOf, parseDesign, type System, violatedBy } from "#simulator/kit"
 import { type Scenario, tokenCommand } from "#simulator/run"
-import { launcher } from "#simulator/text"
+import { commandLine, settingFlags } from "#simulator/text"
 
 /** A command line, and the scenario that it runs if that was written for the design. */
 export interface Example {
@@ -37,10 +37,9 @@ export const exampleOf = (scenarios: readonly Scenario[], system: System, design
     )
     .filter((each) => !blamesAnotherFlaw(each, design))
     .toSorted((a, b) => otherChoices(a) - otherChoices(b))
-  if (scenario) return { command: `${launcher} ${scenario.needsFault ? "shake" : "run"} ${scenario.name}`, scenario }
+  if (scenario) return { command: commandLine([scenario.needsFault ? "shake" : "run", scenario.name]), scenario }
   const [token] = Object.values(declared.canBreak)
   if (declared.breaks.length === 0 && token !== undefined) return { command: tokenCommand(token) }
   const storm = own.find(({ name }) => name.endsWith("/storm")) ?? own[0]
-  const flags = pairs.map(([choice, value]) => ` --design ${choice}=${value}`).join("")
-  return { command: `${launcher} shake ${storm?.name ?? `${system.name}/storm`}${flags}` }
+  return { command: commandLine(["shake", storm?.name ?? `${system.name}/storm`, ...settingFlags("design", design)]) }
 }

@@ -1,7 +1,7 @@
 /** The text of `snowglobe explain`: the overview of a system, and the explanation of one design value. */
 import { type System, violatedBy } from "#simulator/kit"
 import { type Scenario, withLoadFlags } from "#simulator/run"
-import { beside, fillLines, launcher, printable, wrap } from "#simulator/text"
+import { beside, commandLine, fillLines, printable, wrap } from "#simulator/text"
 import { folderOf } from "#systems"
 import { exampleOf } from "./example.ts"
 import type { Excerpt, SystemSource } from "./extract.ts"
@@ -73,7 +73,7 @@ export const formatOverview = ({ system, source, load }: ExplainedSystem, width:
     ...(choices.length === 0
       ? []
       : [
-          `To see what a design changes, run: ${withLoadFlags(`${launcher} explain ${system.name} CHOICE=VALUE`, load)}`,
+          `To see what a design changes, run: ${withLoadFlags(commandLine(["explain", system.name, "CHOICE=VALUE"]), load)}`,
         ]),
     source
       ? `The full chapter and the code are in src/systems/${folderOf(system.name)}/.`

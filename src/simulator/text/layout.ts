@@ -1,4 +1,5 @@
 /** Text layout: word wrap and headings. */
+import { commandPattern } from "./command.ts"
 import { cellsOf, cut, padEnd, styledWidthOf, widthOf } from "./width.ts"
 
 /** Joins items with a separator into lines of at most `width` columns. An item that is longer than a line stays whole. */
@@ -24,11 +25,15 @@ export const wrapHard = (text: string, width: number): readonly string[] => {
 }
 
 /** A command of Snowglobe up to the punctuation at which its sentence continues, a word, or the empty word between two spaces. */
-const commandOrWord = /[^ ]*(?:npx |pnpm )?snowglobe [a-z-].*?(?:[;,.](?= )|$)|[^ ]+|(?<= )(?= )/g
+const commandOrWord = /[^ ]*(?:npx |pnpm )?snowglobe [a-z-](?:\\'|'[^']*'|.)*?(?:[;,.](?= )|$)|[^ ]+|(?<= )(?= )/g
+
+/** Spaces inside an argument of a command are no gap. */
+const commandOrGap = new RegExp(`${commandPattern}| {2,}`, "g")
 
 const wrapLine = (line: string, width: number): string => {
   if (styledWidthOf(line) <= width) return line
-  const starts = [...line.matchAll(/ {2,}/g)].map((gap) => line.slice(0, gap.index + gap[0].length))
+  const gaps = [...line.matchAll(commandOrGap)].filter(([text]) => text.startsWith(" "))
+  const starts = gaps.map((gap) => line.slice(0, gap.index + gap[0].length))
   const heading = starts.findLast((each) => styledWidthOf(each) <= width / 2) ?? ""
   const left = styledWidthOf(heading)
   const words = line.slice(heading.length).match(commandOrWord) ?? []

@@ -131,6 +131,7 @@ const refused = (): never => {
 export const [inflateRawSync, readFileSync, writeFileSync, openSync, closeSync, fstatSync, mkdirSync, readdirSync] =
   Array<typeof refused>(8).fill(refused)
 export const [existsSync, realpathSync, rmSync, statSync] = Array<typeof refused>(4).fill(refused)
+export const [accessSync, lstatSync, readlinkSync, dirname, resolve, sync] = Array<typeof refused>(6).fill(refused)
 export const [join, basename, relative, fileURLToPath, pathToFileURL, serialize, spawnSync] =
   Array<typeof refused>(7).fill(refused)
 export const constants = {}
