@@ -103,15 +103,13 @@ const extreme = (scenario: Scenario): fc.Arbitrary<string> =>
         at: atOnce ? 0 : operation.at,
         call: calls === null ? operation.call : (withExtremeNumbers(operation.call, calls) as typeof operation.call),
       }))
-      const faults = repeated(input.faults, times)
-        .slice(0, 401)
-        .map((fault) => {
-          const { for: _, ...lasting } = fault
-          const longest = forever ? lasting : fault
-          return values === null || fault.value === undefined
-            ? longest
-            : { ...longest, value: Math.trunc(withExtremeNumbers(fault.value, values) as number) }
-        })
+      const faults = repeated(input.faults, times).map((fault) => {
+        const { for: _, ...lasting } = fault
+        const longest = forever ? lasting : fault
+        return values === null || fault.value === undefined
+          ? longest
+          : { ...longest, value: Math.trunc(withExtremeNumbers(fault.value, values) as number) }
+      })
       return encodeTruncated({ ...input, ...rest, operations, faults }, scenario)
     })
 

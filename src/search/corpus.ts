@@ -22,9 +22,15 @@ import {
 import { quote } from "#simulator/text"
 import { deepEqual } from "#simulator/util"
 
+/** A name as a part of a file's name on any system: no separator, no leading dot, and at most 100 of its 255 bytes. */
+const asFileName = (name: string): string => {
+  const safe = name.replace(/[\p{C}/\\:*?"<>|]|^\./gu, "-")
+  return safe.slice(0, new TextEncoder().encodeInto(safe, new Uint8Array(100)).read)
+}
+
 /** A corpus file is named after the scenario, the violated invariant and the digest. */
 const nameOf = (input: Input, invariant: string, digest: string): string =>
-  `${input.scenario.replaceAll("/", "-")}.${invariant}.${digest.slice(0, 8)}`
+  `${asFileName(input.scenario)}.${asFileName(invariant)}.${digest.slice(0, 8)}`
 
 export interface CorpusEntry {
   readonly path: string

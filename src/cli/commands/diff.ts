@@ -11,7 +11,7 @@ import { diff as compare, type Difference, diffRowsOf, formatDiff } from "#searc
 import { launcher } from "#simulator/text"
 import * as flags from "../flags.ts"
 import { loadRecorded } from "../input.ts"
-import { replayCpuLimit, runWithLimits } from "../limits.ts"
+import { runWithLimits } from "../limits.ts"
 import { knownScenarios } from "../load/catalogue.ts"
 import { exitWith } from "../process/invocation.ts"
 import { root } from "./root.ts"
@@ -34,8 +34,8 @@ export const diff = Command.make(
     const { ascii, load } = yield* root
     const scenarios = yield* knownScenarios(load)
     const [one, other] = [yield* loadRecorded(a, scenarios), yield* loadRecorded(b, scenarios)]
-    const first = yield* runWithLimits(one.scenario, one.input, limits, replayCpuLimit)
-    const second = yield* runWithLimits(other.scenario, other.input, limits, replayCpuLimit)
+    const first = yield* runWithLimits(one.scenario, one.input, limits, one.cpuLimit)
+    const second = yield* runWithLimits(other.scenario, other.input, limits, other.cpuLimit)
     const difference = compare(first, second)
     yield* Console.log(json ? JSON.stringify(diffJson(difference)) : formatDiff(difference, { ascii }).join("\n"))
     if (difference.same === null) return yield* exitWith(2)

@@ -1,7 +1,7 @@
 /** Everything that a command prints passes through here, so control characters from outside never reach the terminal. */
 import * as Console from "effect/Console"
 import { asciiOnly } from "#simulator/run"
-import { escapeControls, wrapOutput } from "#simulator/text"
+import { escapeControls, escapeLogCommands, wrapOutput } from "#simulator/text"
 
 /** Text with our own escape sequences, such as colours. Whatever it quotes must already be free of control characters. */
 export class Styled {
@@ -25,11 +25,12 @@ export const inCharset = (text: string): string => (isAscii ? asciiOnly([text]).
 const toSafeText = (values: unknown): string =>
   inCharset(values instanceof Styled ? values.text : escapeControls(String(values)))
 
-/** A terminal would break a long line inside a word. A file or a pipe has no width, and JSON must stay valid. */
-const fitted = (text: string, { columns }: NodeJS.WriteStream): string => {
-  if (!columns || /^(\{"|\[\{)/.test(text)) return text
-  return wrapOutput(text, columns)
-}
+/**
+ * A terminal would break a long line inside a word. A file or a pipe has no width, and JSON must stay valid. Wrapping comes first, because
+ * it can move any word to the start of a line.
+ */
+const fitted = (text: string, { columns }: NodeJS.WriteStream): string =>
+  escapeLogCommands(!columns || /^(\{"|\[\{)/.test(text) ? text : wrapOutput(text, columns))
 
 /** A console that wraps lines to the terminal, after `toText` has converted each value. */
 export const wrappingConsole = (console: Console.Console, toText: (value: unknown) => string): Console.Console => ({

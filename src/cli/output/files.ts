@@ -1,6 +1,6 @@
 /** Protects the user's files from the options that write one. */
 
-import { existsSync, lstatSync, mkdirSync, rmSync } from "node:fs"
+import { existsSync, lstatSync, mkdirSync, rmSync, statSync } from "node:fs"
 import { dirname } from "node:path"
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
@@ -22,6 +22,12 @@ export const checkOutputFlag = Effect.fnUntraced(function* (
   yield* accept(checkOutput(path, [...inputs, ...importedFiles()]))
   if (!existsSync(dirname(path))) return yield* refuse(`cannot write ${quote(path)}: its directory does not exist`)
 })
+
+/** Whether writing to `path` would replace anything. */
+export const hasContent = (path: string): boolean => {
+  const stat = statSync(path, { throwIfNoEntry: false })
+  return stat?.isFile() === true && stat.size > 0
+}
 
 /** Writes one of Snowglobe's own state files. It replaces a link instead of its target, which the user has not named. */
 export const writeState = (path: string, text: string): void => {

@@ -1,5 +1,5 @@
 /** The commands that Snowglobe prints. A POSIX shell reads each of them back as exactly the arguments that it was built from. */
-import { printable } from "./controls.ts"
+import { escapeControls } from "./controls.ts"
 
 // A package manager names itself in this variable for the programs that it starts. A browser has no `process`.
 const isUnderPnpm = globalThis.process?.env?.npm_config_user_agent?.startsWith("pnpm/") === true
@@ -20,7 +20,8 @@ const spelledInOctal = (text: string): string => {
 const shellWord = (text: string): string => {
   // In zsh, a word that starts with `=` is the path of a program.
   if (/^(?!=)[\w:@=+.,%/-]+$/.test(text)) return text
-  return printable(text) === text ? `'${text.replaceAll("'", "'\\''")}'` : spelledInOctal(text)
+  const quoted = `'${text.replaceAll("'", "'\\''")}'`
+  return !text.includes("\n") && escapeControls(quoted) === quoted ? quoted : spelledInOctal(text)
 }
 
 /** Appends arguments to a command. */

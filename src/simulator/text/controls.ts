@@ -1,4 +1,4 @@
-/** Escapes control characters, so that text from tokens, files and loaded systems cannot send commands to a terminal. */
+/** Escapes control characters, so that text from tokens, files and loaded systems cannot send commands to a terminal or to CI. */
 
 /** C0, DEL, C1, lone surrogates, the Unicode line separators, and the characters that change the direction of text. */
 const controls = /[\p{Cc}\p{Cs}\p{Bidi_Control}\u2028\u2029]/gu
@@ -17,14 +17,22 @@ const symbolOf = (char: string): string => {
  */
 export const printable = (line: string): string => line.replace(controls, symbolOf)
 
+const jsonEscapeOf = (char: string): string => `\\u${char.charCodeAt(0).toString(16).padStart(4, "0")}`
+
+/** The first character of `::error::` at the start of a line, or of `##[error]` or `##vso[` anywhere. CI servers execute these. */
+const logCommands = /:(?<=^\s*:)(?=:[a-z].*::)|#(?=#\w*\[)/gim
+
+/** Disarms the commands that a CI server would find in a log. JSON still parses to the same value. */
+export const escapeLogCommands = (text: string): string => text.replace(logCommands, jsonEscapeOf)
+
 /**
- * Prepares finished output: each control character except the line feed becomes its JSON escape. Output of `JSON.stringify`
- * therefore still parses to the same value.
+ * Prepares finished output: each control character except the line feed becomes its JSON escape, and so does the start of a command to a
+ * CI server. Output of `JSON.stringify` therefore still parses to the same value.
  *
  * @example escapeControls("a\n\u009b") // "a\n\\u009b"
  */
 export const escapeControls = (text: string): string =>
-  text.replace(controls, (char) => (char === "\n" ? char : `\\u${char.charCodeAt(0).toString(16).padStart(4, "0")}`))
+  escapeLogCommands(text.replace(controls, (char) => (char === "\n" ? char : jsonEscapeOf(char))))
 
 /** Quotes untrusted text for a one-line message: replaces control characters, and truncates it to 80 characters. */
 export const quote = (text: string): string => {

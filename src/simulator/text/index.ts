@@ -1,7 +1,7 @@
 /** Text for people: free of control characters, measured in terminal columns, and in correct English. */
 
 export { commandLine, commandPattern, flag, isCommand, launcher, settingFlags, withArguments } from "./command.ts"
-export { escapeControls, printable, quote } from "./controls.ts"
+export { escapeControls, escapeLogCommands, printable, quote } from "./controls.ts"
 export { firstFew, formatTag, listed, plural } from "./english.ts"
 export { beside, fillLines, wrap, wrapHard, wrapOutput } from "./layout.ts"
 export { formatInteger, formatMillis, formatSeconds } from "./numbers.ts"

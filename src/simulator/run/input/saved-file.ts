@@ -3,10 +3,8 @@ import { closeSync, constants, fstatSync, openSync, readFileSync } from "node:fs
 import * as Result from "effect/Result"
 import { quote } from "#simulator/text"
 import { type Input, inputFormat, versions } from "./input.ts"
-import { formatFileError, writeOutput } from "./output-files.ts"
+import { formatFileError, maxFileBytes, writeOutput } from "./output-files.ts"
 import { canonicalJson, decodeInput, decodeOrigin, type SavedInput } from "./token.ts"
-
-const maxFileBytes = 1024 * 1024
 
 /** Saves an input as indented JSON for `readSaved`. Fails with a one-line error. */
 export const saveInput = (

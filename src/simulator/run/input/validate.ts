@@ -10,15 +10,10 @@ import type { Scenario } from "../scenario/scenario.ts"
 import { checkFault, formatFault, formatTime, nextOrdinal, parseFaults } from "./fault-syntax.ts"
 import { type Input, maxRunMicros } from "./input.ts"
 
-/** The limit on faults. With more, attributing events to faults takes longer than the run. */
-const maxFaults = 400
-
 /** Checks that an input is valid for a scenario. Returns a one-line error, or undefined. */
 export const validateInput = (scenario: Scenario, input: Input): string | undefined => {
   const error = validateDesignAndSize(scenario, input)
   if (error !== undefined) return error
-  if (input.faults.length > maxFaults)
-    return `the input has ${input.faults.length} faults, but the limit is ${maxFaults}`
   const targets = targetsOf(scenario, input)
   for (const fault of input.faults) {
     const line = checkFault(fault, targets)
