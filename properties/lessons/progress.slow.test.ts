@@ -1,11 +1,20 @@
-/** Saved answers are read only by the lesson to which they were given. */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs"
+/** No saved answer is lost without a word, and none is read as the answer to another question. */
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
-import * as Effect from "effect/Effect"
-import { beforeEach, expect, it } from "vitest"
-import { isPuzzle, type Lesson, type LessonProgress, lessons, noProgress } from "#lessons"
-import { openProgressStore } from "../../src/cli/lesson/answers.ts"
+import { assert, beforeEach, describe, expect, it } from "vitest"
+import {
+  isPuzzle,
+  type Lesson,
+  type LessonProgress,
+  LessonRunner,
+  lessons,
+  noProgress,
+  submissionCommand,
+  Tutor,
+} from "#lessons"
+import { scenarios } from "#systems"
+import { ProgressStore } from "../../src/cli/lesson/progress-store.ts"
 
 beforeEach(() => {
   const [before, folder] = [process.cwd(), mkdtempSync(join(tmpdir(), "snowglobe-progress-"))]
@@ -16,34 +25,135 @@ beforeEach(() => {
   }
 })
 
-const open = () => Effect.runPromise(openProgressStore)
+const open = () => new ProgressStore()
+
+const file = ".snowglobe/lessons.json"
+const writeProgress = (text: string) => {
+  mkdirSync(".snowglobe", { recursive: true })
+  writeFileSync(file, text)
+}
+
+const [quorums, other] = ["quorums", "cache-aside"].map((name) => lessons.find((each) => each.name === name))
+const [first, second] = quorums?.questions ?? []
+assert(quorums && other && first && second)
 
 const saved: LessonProgress = { next: "verify", isOver: false, answers: "b", solution: "be", repair: "a", seconds: 9 }
 
-const changesOf = ({ questions, challenge, repairs, rule }: Lesson): readonly Partial<Lesson>[] => [
-  { questions: questions.map((each) => ({ ...each, answers: each.answers.toReversed() })) },
-  { questions: questions.map((each) => ({ ...each, prompt: "Is the opposite true?" })) },
-  // Only a puzzle has a goal of its own. That of any other challenge is to violate the rule.
-  isPuzzle(challenge)
-    ? { challenge: { ...challenge, goal: "Reach another goal." } }
-    : { rule: { ...rule, text: "Another rule holds." } },
-  { repairs: repairs.toReversed() },
-]
+/** A lesson as a student opens it, without a picture. */
+const tutorOf = (lesson: Lesson, store = open()) =>
+  new Tutor({
+    lesson,
+    runner: new LessonRunner(scenarios),
+    display: {
+      show() {},
+      play() {},
+      turn() {},
+      isOver: true,
+      isPlaying: false,
+      head: 0,
+      faults: [],
+      faultHelp: () => ({ text: "", hints: [] }),
+    },
+    notes: store.notesOf(lesson),
+    keep: (notes) => store.keep(lesson, notes),
+    notices: () => store.noticesOf(lesson),
+    share: () => "",
+  })
 
-it("keeps a submission until its questions, its challenge or its fixes change", async () => {
-  for (const lesson of lessons) (await open()).keep(lesson, saved)
-  const { notesOf } = await open()
-  for (const lesson of lessons) {
-    expect(notesOf({ ...lesson, title: "Another title" })).toEqual(saved)
-    for (const change of changesOf(lesson))
-      expect(notesOf({ ...lesson, ...change })).toEqual({ isOver: false, seconds: 9 })
-  }
+describe("after a lesson has changed", () => {
+  /** Each change, with the answer that it invalidates and the step that asks for it. */
+  const changesOf = ({ questions, challenge, repairs, rule }: Lesson): readonly [Partial<Lesson>, string, string][] => [
+    [{ questions: questions.map((each) => ({ ...each, answers: each.answers.toReversed() })) }, "answers", "predict"],
+    [{ questions: questions.map((each) => ({ ...each, prompt: "Is the opposite true?" })) }, "answers", "predict"],
+    [
+      // Only a puzzle has a goal of its own. That of any other challenge is to violate the rule.
+      isPuzzle(challenge)
+        ? { challenge: { ...challenge, goal: "Reach another goal." } }
+        : { rule: { ...rule, text: "Another rule holds." } },
+      "solution",
+      "break it",
+    ],
+    [{ repairs: repairs.toReversed() }, "repair", "repair it"],
+  ]
+
+  it("only the answer to the changed part is dropped, and the lesson says why", () => {
+    for (const lesson of lessons) open().keep(lesson, saved)
+    const { notesOf, noticesOf } = open()
+    for (const lesson of lessons) {
+      const retitled = { ...lesson, title: "Another title" }
+      expect([notesOf(retitled), noticesOf(retitled)]).toEqual([saved, []])
+      for (const [change, field, next] of changesOf(lesson)) {
+        expect(notesOf({ ...lesson, ...change })).toEqual({ ...saved, [field]: undefined, next })
+        expect(noticesOf({ ...lesson, ...change })).toEqual([expect.stringContaining("An update has changed")])
+      }
+    }
+  })
+
+  it("an answer follows its question to another place", () => {
+    open().keep(quorums, { ...saved, answers: "ab" })
+    expect(open().notesOf({ ...quorums, questions: [second, first] })).toEqual({ ...saved, answers: "ba" })
+  })
+
+  it("only the changed question is asked again", () => {
+    open().keep(quorums, { next: "repair it", isOver: false, answers: "bb", seconds: 9 })
+    const changed = { ...quorums, questions: [{ ...first, prompt: "Is the opposite true?" }, second] }
+    expect(submissionCommand(changed, open().notesOf(changed))).not.toContain("--answers")
+    const tutor = tutorOf(changed)
+    expect(tutor.lines[0]?.text).toContain("An update has changed a question")
+    tutor.press("a")
+    for (let left = 10; left > 0 && tutor.step === "watch"; left--) tutor.press("space")
+    expect([tutor.step, open().notesOf(changed).answers, open().noticesOf(changed)]).toEqual(["break it", "ab", []])
+  })
+
+  it("an entry without hashes gives no answer, and stays finished", () => {
+    writeProgress(JSON.stringify({ deleted: saved, quorums: { ...saved, isOver: true } }))
+    const { notesOf, noticesOf } = open()
+    for (const lesson of lessons)
+      expect(notesOf(lesson)).toEqual(lesson === quorums ? { next: "predict", isOver: true, seconds: 9 } : noProgress)
+    expect(noticesOf(quorums)).toEqual([expect.stringContaining("the text of this lesson")])
+  })
 })
 
-it("reads no answer from an entry without an edition, or from that of a deleted lesson", async () => {
-  mkdirSync(".snowglobe")
-  writeFileSync(".snowglobe/lessons.json", JSON.stringify({ deleted: saved, quorums: { ...saved, isOver: true } }))
-  const { notesOf } = await open()
-  for (const lesson of lessons)
-    expect(notesOf(lesson)).toEqual(lesson.name === "quorums" ? { isOver: true, seconds: 9 } : noProgress)
+describe("two terminals", () => {
+  it("keep each other's lessons", () => {
+    const [one, two] = [open(), open()]
+    one.keep(quorums, saved)
+    two.keep(other, saved)
+    expect([quorums, other].map(open().notesOf)).toEqual([saved, saved])
+  })
+
+  it("keep each other's answers in one lesson", () => {
+    open().keep(quorums, saved)
+    const [one, two] = [open(), open()]
+    one.keep(quorums, { ...saved, isOver: true, answers: "ab", repair: "b" })
+    for (const solution of ["c", "d"]) two.keep(quorums, { ...saved, solution })
+    expect(open().notesOf(quorums)).toEqual({ ...saved, isOver: true, answers: "ab", repair: "b", solution: "d" })
+  })
+})
+
+it("a lesson says at its start that it cannot save, and saves everything once it can", () => {
+  writeFileSync(".snowglobe", "mine")
+  const store = open()
+  expect(tutorOf(quorums, store).lines[0]?.text).toContain("Your answers cannot be saved")
+  store.keep(quorums, saved)
+  expect([store.notesOf(quorums), store.problems]).toEqual([saved, [expect.stringContaining("cannot be saved")]])
+  expect(readFileSync(".snowglobe", "utf8")).toBe("mine")
+  rmSync(".snowglobe")
+  store.keep(other, saved)
+  expect([open().notesOf(quorums), store.problems]).toEqual([saved, []])
+})
+
+it("each damaged file is set aside, and its intact entries stay", () => {
+  open().keep(quorums, saved)
+  const whole = readFileSync(file, "utf8")
+  const damaged = [
+    [whole.slice(0, 40), noProgress],
+    [JSON.stringify({ ...JSON.parse(whole), [other.name]: { isOver: 7 } }), saved],
+  ] as const
+  for (const [nth, [text, progress]] of damaged.entries()) {
+    writeProgress(text)
+    const aside = `.snowglobe/lessons.damaged-${nth + 1}.json`
+    expect(open().noticesOf(quorums)).toEqual([expect.stringContaining(aside)])
+    expect([readFileSync(aside, "utf8"), open().notesOf(quorums), open().problems]).toEqual([text, progress, []])
+  }
 })

@@ -12,6 +12,12 @@ export interface Submission {
   readonly repair?: string
 }
 
+/** In saved progress, this stands for the answer to a question that has changed, if later answers remain. */
+export const unanswered = "-"
+
+/** The answers up to the first question without one. */
+export const leadingAnswers = ({ answers = "" }: Submission): string => answers.split(unanswered)[0] ?? ""
+
 /** The saved state of a lesson: the submission so far, and where to resume. */
 export interface LessonProgress extends Submission {
   /** The step to resume at. It is absent before the lesson starts and after it ends. */
@@ -50,11 +56,11 @@ export const isValidSubmission = ({ questions, repairs }: Lesson, { answers = ""
   (repair === undefined || repairs[indexOfLetter(repair)] !== undefined)
 
 /** The command line that grades a submission again, which a student can hand in. */
-export const submissionCommand = ({ name }: Lesson, { answers = "", solution, repair }: Submission): string =>
+export const submissionCommand = ({ name }: Lesson, { solution, repair, ...given }: Submission): string =>
   commandLine([
     "lesson",
     name,
-    ...flag("answers", answers || undefined),
+    ...flag("answers", leadingAnswers(given) || undefined),
     ...flag(/^[a-z]+$/.test(solution ?? "") ? "picks" : "faults", solution),
     ...flag("repair", repair),
   ])

@@ -41,6 +41,7 @@ import {
 import { withLoadFlags } from "#simulator/run"
 import { quote } from "#simulator/text"
 import { findLesson } from "./answers.ts"
+import type { ProgressStore } from "./progress-store.ts"
 
 /** The theme has no check mark after an answer, because that would suggest that the answer is correct. */
 const themeOf = (ascii: boolean): Partial<Prompt.Theme> => {
@@ -118,14 +119,13 @@ export interface LineModeOptions {
   readonly lessons: readonly Lesson[]
   /** The files of `--load`, which every printed command needs. */
   readonly load: readonly string[]
-  readonly notesOf: (lesson: Lesson) => LessonProgress
-  readonly keep: (lesson: Lesson, notes: LessonProgress) => void
+  readonly progress: ProgressStore
 }
 
 /** Prompts for a lesson from the menu. The default is the first unfinished lesson. */
 const pickLesson = Effect.fnUntraced(function* (
   { prompt, print }: LineIo,
-  { runner, lessons, notesOf }: LineModeOptions,
+  { runner, lessons, progress: { notesOf } }: LineModeOptions,
 ) {
   const next = lessons.findIndex((lesson) => !notesOf(lesson).isOver)
   yield* print(formatLessonMenu(runner, lessons, notesOf))
@@ -152,7 +152,7 @@ const noDisplay: RunDisplay = {
 /** Runs a lesson from its saved progress. `Tutor` orders the steps and saves the progress; this function prints and prompts. */
 const runLesson = Effect.fnUntraced(function* (
   io: LineIo,
-  { runner, lessons, load, notesOf, keep }: LineModeOptions,
+  { runner, lessons, load, progress: { notesOf, keep, noticesOf } }: LineModeOptions,
   lesson: Lesson,
 ) {
   const number = lessons.indexOf(lesson) + 1
@@ -173,20 +173,27 @@ const runLesson = Effect.fnUntraced(function* (
     frameAt = now
   })
   const waitForEnter = Effect.andThen(io.prompt("Press Enter to continue"), countTime)
-  const unanswered = lesson.questions.slice(tutor.questionIndex)
+  const told = new Set<string>()
+  const printNewNotices = Effect.suspend(() => {
+    const notices = noticesOf(lesson).filter((notice) => !told.has(notice))
+    for (const notice of notices) told.add(notice)
+    return notices.length === 0 ? Effect.void : io.print(["", ...notices.flatMap(wrapLessonText)])
+  })
   yield* io.print(formatLessonTitle(number, lesson))
+  yield* printNewNotices
   // The title includes the introduction, so the tutor skips it.
   if (tutor.step === "predict") tutor.press("enter")
   while (tutor.step !== "summary") {
     yield* io.print(formatStepHeading(tutor.step))
-    const question = tutor.step === "predict" ? unanswered.shift() : undefined
+    const [question, ...later] = tutor.step === "predict" ? lesson.questions.slice(tutor.questionIndex) : []
     if (question !== undefined) {
       yield* io.print(formatQuestion(question))
       const letter = yield* choose(io, question.answers)
       if (letter !== undefined) tutor.press(letter)
+      yield* printNewNotices
       yield* io.print(formatStepHeading("watch"))
       // Skipping a question skips the later ones too, and reveals all their answers.
-      for (const each of letter === undefined ? [question, ...unanswered] : [question])
+      for (const each of letter === undefined ? [question, ...later] : [question])
         yield* io.print(
           formatGradedAnswer(
             runner,
@@ -209,6 +216,7 @@ const runLesson = Effect.fnUntraced(function* (
       yield* waitForEnter
       tutor.finishStep(repair === undefined ? {} : { repair })
     }
+    yield* printNewNotices
   }
   yield* io.print([...formatStepHeading("summary"), ...formatSummary(lesson)])
   yield* io.print(["", `To share: ${share(notesOf(lesson))}`])
@@ -220,9 +228,9 @@ export const teachInLineMode = Effect.fnUntraced(function* (options: LineModeOpt
   const io = { prompt: yield* makeLineReader(ascii), print }
   const lesson = named ?? (yield* Effect.catchTag(pickLesson(io, options), "QuitError", () => Effect.undefined))
   if (lesson === undefined) return
-  const { lessons, load, notesOf } = options
+  const { lessons, load, progress } = options
   yield* Effect.catchTag(runLesson(io, options, lesson), "QuitError", () => {
-    const { next = "predict" } = notesOf(lesson)
+    const { next = "predict" } = progress.notesOf(lesson)
     const number = lessons.indexOf(lesson) + 1
     const command = withLoadFlags(submissionCommand(lesson, {}), load)
     return print(["", `You left lesson ${number} at ${formatStepName(next)}.`, `To continue: ${command}`])

@@ -1,0 +1,105 @@
+/** The file with a student's progress. Several terminals share it, and no problem with it stops a lesson or goes unmentioned. */
+
+import { accessSync, constants, existsSync, mkdirSync, readFileSync, renameSync } from "node:fs"
+import * as Option from "effect/Option"
+import * as Schema from "effect/Schema"
+import { type Lesson, type LessonProgress, noProgress } from "#lessons"
+import { formatFileError } from "#simulator/run"
+import { writeState } from "../output/files.ts"
+import { fromSaved, merged, SavedProgress, toSaved } from "./saved-progress.ts"
+
+/** Progress is saved below the working directory. */
+const folder = ".snowglobe"
+const file = `${folder}/lessons.json`
+
+/** Progress is keyed by name, because the numbers of lessons may change. */
+type Entries = ReadonlyMap<string, SavedProgress>
+
+const decodeFile = Schema.decodeOption(Schema.fromJsonString(Schema.Record(Schema.String, Schema.Unknown)))
+const isSavedProgress = Schema.is(SavedProgress)
+
+const write = (entries: Entries): void =>
+  writeState(file, `${JSON.stringify(Object.fromEntries(entries), undefined, 2)}\n`)
+
+/** Renames the file, and returns its new name. */
+const setAside = (nth = 1): string => {
+  const path = `${folder}/lessons.damaged-${nth}.json`
+  if (existsSync(path)) return setAside(nth + 1)
+  renameSync(file, path)
+  return path
+}
+
+export class ProgressStore {
+  /** The file as it was last read or written. */
+  #entries: Entries = new Map()
+  /** The progress that was made in this terminal, even if it could not be saved. */
+  readonly #own = new Map<string, LessonProgress>()
+  /** For each lesson with unsaved progress, the progress before that. */
+  readonly #unsaved = new Map<Lesson, LessonProgress>()
+  #damage: string | undefined
+  #failure: string | undefined
+  #hasProbed = false
+
+  constructor() {
+    this.#attempt(() => this.#read())
+  }
+
+  #attempt(action: () => void): void {
+    try {
+      action()
+      this.#failure = undefined
+    } catch (error) {
+      this.#failure = `Your answers cannot be saved in ${file}: ${formatFileError(error)}.`
+    }
+  }
+
+  /** Reads the file. A damaged one is set aside, and its intact entries stay. */
+  #read(): void {
+    if (!existsSync(file)) return
+    const found = Option.map(decodeFile(readFileSync(file, "utf8")), Object.entries)
+    const intact = Option.getOrElse(found, () => []).filter(([, entry]) => isSavedProgress(entry))
+    this.#entries = new Map([...this.#entries, ...intact])
+    if (Option.exists(found, (all) => all.length === intact.length)) return
+    this.#damage = `Your saved progress was damaged. That file is now ${setAside()}.`
+    write(this.#entries)
+  }
+
+  #restored(lesson: Lesson) {
+    return fromSaved(lesson, this.#entries.get(lesson.name) ?? noProgress)
+  }
+
+  readonly notesOf = (lesson: Lesson): LessonProgress => this.#own.get(lesson.name) ?? this.#restored(lesson).progress
+
+  /** Saves progress. It reads the file again first, to keep what other terminals have saved. */
+  readonly keep = (lesson: Lesson, notes: LessonProgress): void => {
+    if (!this.#unsaved.has(lesson)) this.#unsaved.set(lesson, this.notesOf(lesson))
+    this.#own.set(lesson.name, notes)
+    this.#attempt(() => {
+      this.#read()
+      const entries = new Map(this.#entries)
+      for (const [each, before] of this.#unsaved)
+        entries.set(each.name, toSaved(each, merged(this.#restored(each).progress, before, this.notesOf(each))))
+      write(entries)
+      this.#entries = entries
+      this.#unsaved.clear()
+    })
+  }
+
+  /** What the student must know in an open lesson. The first call checks the folder, so that no answer is given in vain. */
+  readonly noticesOf = (lesson: Lesson): readonly string[] => {
+    if (!this.#hasProbed)
+      this.#attempt(() => {
+        this.#read()
+        mkdirSync(folder, { recursive: true })
+        accessSync(folder, constants.W_OK)
+      })
+    this.#hasProbed = true
+    const atFirst = this.#own.has(lesson.name) ? [] : [this.#damage, this.#restored(lesson).notice]
+    return [this.#failure, ...atFirst].filter((notice) => notice !== undefined)
+  }
+
+  /** The problems to repeat when the terminal UI has closed. A failure matters only if there was something to save. */
+  get problems(): readonly string[] {
+    return [this.#damage, this.#own.size > 0 ? this.#failure : undefined].filter((problem) => problem !== undefined)
+  }
+}

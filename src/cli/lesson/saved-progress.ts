@@ -1,0 +1,109 @@
+/**
+ * A lesson's progress as it is saved. A letter means nothing without its question and its options, so each is saved with a hash of that
+ * text, and stays as long as the lesson has the same text.
+ */
+
+import { createHash } from "node:crypto"
+import * as Schema from "effect/Schema"
+import { goalOf, isPuzzle, type Lesson, type LessonProgress, type LessonStep, lessonSteps, unanswered } from "#lessons"
+import { listed } from "#simulator/text"
+
+const Hashes = Schema.Struct({
+  questions: Schema.Array(Schema.String),
+  challenge: Schema.String,
+  repairs: Schema.String,
+})
+type Hashes = typeof Hashes.Type
+
+export const SavedProgress = Schema.Struct({
+  asked: Schema.optionalKey(Hashes),
+  /** Version 0.1.0 saved this one hash of all the texts instead. */
+  edition: Schema.optionalKey(Schema.String),
+  next: Schema.optionalKey(Schema.Literals(lessonSteps)),
+  isOver: Schema.Boolean,
+  answers: Schema.optionalKey(Schema.String),
+  solution: Schema.optionalKey(Schema.String),
+  repair: Schema.optionalKey(Schema.String),
+  seconds: Schema.Finite,
+})
+export type SavedProgress = typeof SavedProgress.Type
+
+const hashOf = (texts: unknown): string => createHash("sha256").update(JSON.stringify(texts)).digest("hex").slice(0, 12)
+
+const textsOf = (lesson: Lesson) => {
+  const { questions, challenge, repairs, rule } = lesson
+  return [
+    questions.map(({ prompt, answers }) => [prompt, answers.map(({ text }) => text)]),
+    [rule.text, goalOf(lesson), isPuzzle(challenge) ? challenge.pieces : []],
+    repairs.map(({ text }) => text),
+  ] as const
+}
+
+const hashesOf = (lesson: Lesson): Hashes => {
+  const [questions, challenge, repairs] = textsOf(lesson)
+  return { questions: questions.map(hashOf), challenge: hashOf(challenge), repairs: hashOf(repairs) }
+}
+
+export const toSaved = (lesson: Lesson, progress: LessonProgress): SavedProgress => ({
+  ...progress,
+  asked: hashesOf(lesson),
+})
+
+/** Each answer follows its question, which may have moved. */
+const answersTo = (questions: readonly string[], asked: readonly string[], answers: string): string => {
+  const placeOf = (hash: string, nth: number) => (asked[nth] === hash ? nth : asked.indexOf(hash))
+  const letters = questions.map((hash, nth) => answers[placeOf(hash, nth)] ?? unanswered)
+  return letters.slice(0, letters.findLastIndex((letter) => letter !== unanswered) + 1).join("")
+}
+
+const countAnswers = (answers: string): number => answers.replaceAll(unanswered, "").length
+
+export interface RestoredProgress {
+  readonly progress: LessonProgress
+  /** Tells the student why the lesson asks again. */
+  readonly notice?: string
+}
+
+/** The progress that still applies to a lesson. It resumes at the first part that has changed, and a finished lesson stays finished. */
+export const fromSaved = (lesson: Lesson, saved: SavedProgress): RestoredProgress => {
+  const { asked: _, edition, answers: given = "", solution, repair, ...position } = saved
+  const now = hashesOf(lesson)
+  const then = edition === hashOf(textsOf(lesson)) ? now : saved.asked
+  const answers = answersTo(now.questions, then?.questions ?? [], given)
+  const keepsSolution = solution === undefined || then?.challenge === now.challenge
+  const keepsRepair = repair === undefined || then?.repairs === now.repairs
+  const keepsAnswers = countAnswers(answers) === countAnswers(given)
+
+  const changes: (readonly [step: LessonStep, part: string])[] = []
+  if (!keepsAnswers || answers.includes(unanswered)) changes.push(["predict", "a question"])
+  if (!keepsSolution) changes.push(["break it", "the challenge"])
+  if (!keepsRepair) changes.push(["repair it", "the list of fixes"])
+  const next = position.next && lessonSteps.find((step) => step === position.next || step === changes[0]?.[0])
+  const progress = {
+    ...position,
+    ...(next && { next }),
+    ...(answers !== "" && { answers }),
+    ...(keepsSolution && solution !== undefined && { solution }),
+    ...(keepsRepair && repair !== undefined && { repair }),
+  }
+  if (changes.length === 0) return { progress }
+  const parts = then === undefined ? "the text of this lesson" : listed(changes.map(([, part]) => part))
+  return { progress, notice: `An update has changed ${parts}, so the lesson asks for your answer again.` }
+}
+
+/** Applies the changes from `before` to `mine` to the progress in the file, which another terminal may have changed too. */
+export const merged = (theirs: LessonProgress, before: LessonProgress, mine: LessonProgress): LessonProgress => {
+  const latest = (field: (progress: LessonProgress) => string | undefined) =>
+    field(mine) === field(before) ? (field(theirs) ?? field(mine)) : field(mine)
+  const length = Math.max(mine.answers?.length ?? 0, theirs.answers?.length ?? 0)
+  const answers = Array.from({ length }, (_, nth) => latest((each) => each.answers?.[nth])).join("")
+  const [solution, repair] = [latest((each) => each.solution), latest((each) => each.repair)]
+  return {
+    ...mine,
+    isOver: mine.isOver || theirs.isOver,
+    seconds: Math.max(mine.seconds, theirs.seconds),
+    ...(answers !== "" && { answers }),
+    ...(solution !== undefined && { solution }),
+    ...(repair !== undefined && { repair }),
+  }
+}
