@@ -34,7 +34,7 @@ const parseValue = ({ name, designs }: System, text: string): Result.Result<read
   const [first] = Object.entries(designs)
   if (first === undefined)
     return Result.fail(`${name} has no designs; for its overview, run ${commandLine(["explain", name])}`)
-  const [, choice = "", value] = /^([^=]+)=(.+)$/.exec(text) ?? []
+  const [, choice = "", value] = /^([^=]+)=(.+)$/s.exec(text) ?? []
   if (value === undefined)
     return Result.fail(
       `the design ${quote(text)} must be CHOICE=VALUE, such as ${first[0]}=${Object.keys(first[1].values).at(-1)}`,

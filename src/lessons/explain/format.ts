@@ -1,7 +1,7 @@
 /** The text of `snowglobe explain`: the overview of a system, and the explanation of one design value. */
 import { type System, violatedBy } from "#simulator/kit"
 import { type Scenario, withLoadFlags } from "#simulator/run"
-import { beside, commandLine, fillLines, printable, wrap } from "#simulator/text"
+import { beside, commandLine, fillLines, printable, wrap, wrapOutput } from "#simulator/text"
 import { folderOf } from "#systems"
 import { exampleOf } from "./example.ts"
 import type { Excerpt, SystemSource } from "./extract.ts"
@@ -59,7 +59,7 @@ const formatMarkdown = (markdown: string, width: number): readonly ListingLine[]
     })
     .flatMap((block, nth) => (nth === 0 ? block : [[], ...block]))
 
-/** The overview of a system and the names of its designs, in lines of at most `width` columns, except for the diagram. */
+/** The overview of a system and the names of its designs, in lines of at most `width` columns, except for the diagram and the command. */
 export const formatOverview = ({ system, source, load }: ExplainedSystem, width: number): readonly ListingLine[] => {
   const choices = Object.entries(system.designs).flatMap(([choice, { description, default: defaultValue, values }]) => {
     const names = Object.entries(values).map(
@@ -85,7 +85,10 @@ export const formatOverview = ({ system, source, load }: ExplainedSystem, width:
       : paragraph(`${system.name}: ${system.description}`, width)),
     ...section("DESIGNS  ✔ correct  ✗ flawed", choices),
     [],
-    ...next.flatMap((line) => paragraph(line, width)),
+    // Unlike a paragraph, this keeps the command on one line.
+    ...next
+      .flatMap((text) => wrapOutput(printable(text), Math.min(width, maxProseWidth)).split("\n"))
+      .map((line): ListingLine => [["plain", line]]),
   ]
 }
 

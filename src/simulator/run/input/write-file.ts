@@ -11,6 +11,20 @@ const placeOfNewFile = (path: string): string =>
     : path
 
 /**
+ * The library hooks the exit while it writes, and afterwards resets the process too far. It would remove Ink's hooks, which restore the
+ * terminal, and SIGXFSZ, which Node ignores, would become fatal.
+ */
+const keepingExitHooks = (write: () => void): void => {
+  const { emit, reallyExit } = process as NodeJS.Process & { readonly reallyExit: unknown }
+  if (process.listenerCount("SIGXFSZ") === 0) process.on("SIGXFSZ", () => {})
+  try {
+    write()
+  } finally {
+    Object.assign(process, { emit, reallyExit })
+  }
+}
+
+/**
  * Writes all of `text` to a file, or throws and leaves the earlier file whole. A reader sees the old text or the new one, even after a
  * crash. The file keeps its permissions, and a symbolic link to it stays a link.
  */
@@ -24,7 +38,6 @@ export const writeFile = (path: string, text: string): void => {
   // Renaming would also replace a read-only file.
   if (earlier !== undefined) accessSync(path, constants.W_OK)
   // The library's own write ignores a short count, which is how a full disk first shows. Node's continues until it gets the error.
-  writeAtomically(earlier === undefined ? placeOfNewFile(path) : path, "", {
-    tmpfileCreated: (temporary) => writeFileSync(temporary, text),
-  })
+  const tmpfileCreated = (temporary: string) => writeFileSync(temporary, text)
+  keepingExitHooks(() => writeAtomically(earlier === undefined ? placeOfNewFile(path) : path, "", { tmpfileCreated }))
 }
