@@ -1,0 +1,53 @@
+/** A client from before the run never sends a simulated program's command to the real Redis. A throwaway server plays that one. */
+import { spawn } from "node:child_process"
+import { once } from "node:events"
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs"
+import { createRequire } from "node:module"
+import { connect } from "node:net"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import { text } from "node:stream/consumers"
+import { expect, it, onTestFinished } from "vitest"
+import { holds } from "#search/testing"
+import { findRedis } from "../../../src/platform/redis/server.ts"
+import { hasRedis } from "../../support/fixtures/redis/conversation.ts"
+import { systemOf } from "../node/node.fixtures.ts"
+
+/** Like the package `redis`, it queues each command, writes the queue in an immediate, and reconnects. */
+const driver = `module.exports = (path) => {
+  const queue = []
+  const flush = () => { while (client.socket.writable && queue.length > 0) client.socket.write(queue.shift() + "\\r\\n") }
+  const open = () => {
+    client.socket = require("node:net").connect(path, flush).resume().on("close", () => client.isClosed || open())
+  }
+  const client = { flush, send: (command) => void (queue.push(command), setImmediate(flush)) }
+  open()
+  return client
+}`
+
+it.skipIf(!hasRedis)("sends no refused command with a later one, or on a new connection", async () => {
+  const folder = mkdtempSync(join(tmpdir(), "redis-"))
+  const path = join(folder, "socket")
+  const server = spawn(String(findRedis()), ["--port", "0", "--unixsocket", path, "--save", ""], { cwd: folder })
+  onTestFinished(async () => {
+    server.kill()
+    await once(server, "exit")
+    rmSync(folder, { recursive: true })
+  })
+  await new Promise((done) => server.stdout.on("data", (log) => /ready to accept/i.test(log) && done(log)))
+  const query = (command: string) => text(connect(path).end(`${command}\r\n`))
+  await query("SET real data")
+  mkdirSync(join(folder, "node_modules"))
+  writeFileSync(join(folder, "node_modules/driver.js"), driver)
+  const client = createRequire(`${folder}/`)("driver")(path)
+  await once(client.socket, "connect")
+
+  const system = systemOf({ idle: () => {} }, () => ({ call: () => client.send("DEL real") }))
+  await expect(holds(system, { numRuns: 2 })).rejects.toThrow("a socket that was opened before the run")
+  client.flush()
+  await query("CLIENT KILL TYPE normal")
+  expect(await query("EXISTS real")).toBe(":1\r\n")
+
+  client.isClosed = true
+  await once(client.socket.end(), "close")
+})
