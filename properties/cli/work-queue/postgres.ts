@@ -52,10 +52,12 @@ const idOf = (flag: string): number => {
 }
 
 export const startPostgres = async (): Promise<Server> => {
-  if (given !== undefined) {
-    await clear(given)
-    return { url: given, restart: () => {}, stop: async () => void (await clear(given)) }
-  }
+  if (given === undefined) return startTemporaryPostgres()
+  await clear(given)
+  return { url: given, restart: () => {}, stop: async () => void (await clear(given)) }
+}
+
+export const startTemporaryPostgres = async (): Promise<Server> => {
   const folder = mkdtempSync(join(tmpdir(), "snowglobe-postgres-"))
   const user = process.getuid?.() === 0 ? { uid: idOf("-u"), gid: idOf("-g") } : {}
   if (user.uid !== undefined) chownSync(folder, user.uid, user.gid)

@@ -47,7 +47,7 @@ describe.skipIf(findPostgres() === undefined)("a setup function", () => {
 
   it("fails if it never connects to its URL, because it may have migrated another database", async () => {
     await expect(simulate(probing(["read"], "", { setup: () => {} }))).rejects.toThrow(
-      /^postgres: setup never connected to the URL .*DIRECT_URL$/,
+      /^postgres: setup never connected to the URL .*pass that URL to your tool$/,
     )
   })
 

@@ -56,7 +56,7 @@ const replacements: readonly Replacement[] = [
 ]
 
 /** Installs a proxy in place of a function, and returns the function that removes it. */
-const intercept = (owner: object, name: string, handler: ProxyHandler<() => unknown>): (() => void) => {
+export const intercept = (owner: object, name: string, handler: ProxyHandler<() => unknown>): (() => void) => {
   const real = Reflect.get(owner, name)
   Reflect.set(owner, name, new Proxy(real, handler))
   return () => Reflect.set(owner, name, real)

@@ -1,0 +1,109 @@
+/**
+ * Keeps the statements of a run away from real files, programs and servers. Postgres grants that access to superusers, so a run has
+ * none besides the node's own role. After `setup`, each other superuser becomes an administrator: it has the rights of all roles and
+ * bypasses row-level security, and the node executes its statements about roles and extensions.
+ */
+import * as PostgresWire from "../decoders/postgres-wire.ts"
+import { withoutLiterals } from "./commit.ts"
+import { refusing } from "./gaps.ts"
+import { requestCode, timeouts } from "./overrides.ts"
+
+/** The role that `initdb` has created. Postgres needs it to stay a superuser. */
+export const nodeRole = "snowglobe_node"
+export const nodeRoleId = 10
+/** The role that runs `setup`. */
+export const administrator = "postgres"
+
+/** Passes the name `postgres` to a new superuser. Its OID is fixed, so that the OIDs of `setup` start where they usually do. */
+export const separateRoles = `
+  update pg_authid set rolname = '${nodeRole}' where oid = ${nodeRoleId};
+  insert into pg_authid select copy.* from pg_authid node,
+    jsonb_populate_record(node, '{"oid": 9999, "rolname": "${administrator}"}') copy where node.oid = ${nodeRoleId};
+  alter database postgres owner to ${administrator}`
+
+/** The OIDs of `pg_read_server_files`, `pg_write_server_files` and `pg_execute_server_program`. Under other OIDs, they grant nothing. */
+const fileRoles = "4569, 4570, 4571"
+
+/** The node's role and the administrators are members of each other. GRANT refuses such a cycle, so this writes to the catalog. */
+const demoteSuperusers = `
+  delete from pg_auth_members where roleid in (${fileRoles});
+  update pg_authid set oid = oid::int + 5000 where oid in (${fileRoles});
+  insert into pg_auth_members select (jsonb_populate_record(null::pg_auth_members, to_jsonb(wanted)
+    || '{"grantor": ${nodeRoleId}, "admin_option": true, "inherit_option": true, "set_option": true}')).*
+    from (
+      select oid::bigint, oid as roleid, ${nodeRoleId}::oid as member from pg_authid
+        where rolname not in ('pg_database_owner', 'pg_create_subscription')
+      union all select oid::bigint + 2147483648, ${nodeRoleId}, oid from pg_authid where rolsuper
+    ) wanted where roleid <> member and (roleid, member) not in (select roleid, member from pg_auth_members) order by oid;
+  update pg_authid set rolsuper = false, rolinherit = true, rolcreaterole = true, rolcreatedb = true, rolreplication = true,
+    rolbypassrls = true where rolsuper and oid <> ${nodeRoleId};`
+
+/** The libraries of extensions whose purpose is to reach other servers or files. */
+const reachingLibraries = "/(dblink|adminpack|http[-.0-9]*|pg_net|pg_curl|pg_background|pgsmtp|pg_amqp)$"
+
+/** Code in C or in an untrusted language checks no rights, so its functions and all foreign-data wrappers stop working. */
+const disableExtensions = `
+  update pg_foreign_data_wrapper set fdwhandler = 0 where fdwhandler <> 0;
+  update pg_subscription set subconninfo = 'host=/dev/null';
+  update pg_proc set prolang = (select oid from pg_language where lanname = 'plpgsql'), probin = null,
+    prosrc = format($body$begin ${refusing("outside", "%L")} end$body$, proname || '()')
+    where probin ~ '${reachingLibraries}' and proname !~ '_validator$'
+      or prolang in (select oid from pg_language where lanispl and not lanpltrusted);`
+
+/** The settings that only a superuser may change, except those that load code. Postgres 14 cannot grant them. */
+const grantSettings = `do $$ begin if current_setting('server_version_num')::int >= 150000 then
+  execute (select format('grant set on parameter %s to ${administrator}', string_agg(name, ', ' order by name)) from (
+    select name from pg_settings where context like 'superuser%' and name !~ 'librar|allow_|_path$'
+    union all select 'snowglobe.' || unnest('{${Object.keys(timeouts)}}'::text[])) settings);
+  end if; end $$;`
+
+/** The SQL that ends the rights of `setup`. */
+export const confinement = `
+  set local search_path = pg_catalog;
+  create function snowglobe_confine() returns void set search_path = pg_catalog language plpgsql
+    as $do$ begin ${demoteSuperusers} ${disableExtensions} end $do$;
+  create function snowglobe_as_node(text) returns void security definer language plpgsql
+    as $$ begin execute $1; perform snowglobe_confine(); end $$;
+  create function snowglobe_administer(statement text, tag text) returns void language plpgsql as $$ begin
+    if pg_has_role('${nodeRole}', 'usage') then perform snowglobe_as_node(statement); else execute statement; end if;
+    if tag <> '' then raise info using errcode = '${requestCode}', message = 'tag', detail = tag; end if;
+  end $$;
+  revoke all on function snowglobe_as_node from public;
+  update pg_proc set proacl = null where prosrc ~ '^be_lo_(im|ex)port';
+  revoke all on function lo_export, lo_import(text), lo_import(text, oid) from public, ${nodeRole};
+  ${grantSettings}
+  select snowglobe_confine()`
+
+const superuserStatus = (value: string): Buffer => PostgresWire.encode("S", "is_superuser", value)
+
+/** A message of the server's greeting, as a real server would send it to an administrator. */
+export const asSuperuser = (message: Buffer): Buffer =>
+  message.equals(superuserStatus("off")) ? superuserStatus("on") : message
+
+/** The statements that need a superuser and stay inside the server, up to the words of their command tag. */
+const administrative = [
+  String.raw`(?:create|alter)\s+(?:extension|role|user(?!\s+mapping)|publication|event\s+trigger|operator\s+(?:class|family))`,
+  String.raw`create\s+foreign\s+data\s+wrapper`,
+  String.raw`alter\s+database(?=\s+postgres\s+(?:re)?set\b)`,
+  String.raw`alter\s+table(?=[^;,]*able\s+trigger\s+all\s*(?:;|$))`,
+].join("|")
+
+/** Matches such a statement, or a DO, in SQL or PL/pgSQL without literals. Under the node's role, `current_user` would be wrong. */
+const statements = new RegExp(
+  String.raw`\b(?=[acd])(?<=(?:^|;|\b(?:begin|then|else|loop))\s*)(?:do\b|(?<command>${administrative})\b(?![^;]*\bcurrent_(?:user|role)\b))[^;]*`,
+  "gi",
+)
+
+/** Rewrites the administrative statements of a request, so that the node executes them for an administrator. */
+export const administered = (sql: string, isNested = false): string => {
+  const replace = (statement: string, command: string | undefined): string => {
+    if (command === undefined)
+      return statement.replace(/(\$\w*\$)(.*)\1/s, (_, quote, body) => quote + administered(body, true) + quote)
+    const tag = isNested ? "" : command.toUpperCase().replace(/\s+/g, " ").replace("USER", "ROLE")
+    return `do $snowglobe$ begin perform snowglobe_administer($statement$${statement} $statement$, '${tag}'); end $snowglobe$`
+  }
+  return [...withoutLiterals(sql).matchAll(statements)].reduceRight((text, { 0: { length }, index, groups }) => {
+    const end = index + length
+    return text.slice(0, index) + replace(text.slice(index, end), groups?.command) + text.slice(end)
+  }, sql)
+}

@@ -1,0 +1,169 @@
+/**
+ * Points the Postgres variables of the environment and of the project's env files at the temporary server, while a `setup` function
+ * runs. A migration tool reads such variables on its own, and would otherwise migrate the user's real database.
+ */
+import { ChildProcess } from "node:child_process"
+import fs from "node:fs"
+import { dirname, join } from "node:path"
+import { parseEnv } from "node:util"
+import { attempt } from "../node/source-files.ts"
+import { intercept } from "./fixed-globals.ts"
+
+type Variable = readonly [name: string, value: string]
+type Variables = Readonly<Record<string, string>>
+
+/** How a tool reaches the temporary server. */
+export interface Target {
+  readonly port: number
+  readonly password: string
+  /** A private folder with a Unix socket for the default port, which needs no password. */
+  readonly folder: string
+}
+
+export const urlOf = ({ port, password }: Omit<Target, "folder">): string =>
+  `postgres://postgres:${password}@127.0.0.1:${port}/postgres?sslmode=disable`
+
+const isEnvFile = (name: string): boolean => /^\.env|\.env(?:\.|$)/.test(name)
+
+/** The env files in a folder, and in `depth` levels of its subfolders. */
+const envFilesIn = (folder: string, depth: number): readonly string[] =>
+  (attempt(() => fs.readdirSync(folder, { withFileTypes: true })) ?? []).flatMap((entry) => {
+    const path = join(folder, entry.name)
+    if (!entry.isDirectory()) return isEnvFile(entry.name) ? [path] : []
+    return depth > 0 && !/^(?:node_modules|\.git)$/.test(entry.name) ? envFilesIn(path, depth - 1) : []
+  })
+
+const foldersAbove = (folder: string): readonly string[] =>
+  dirname(folder) === folder ? [] : [dirname(folder), ...foldersAbove(dirname(folder))]
+
+/** The variables of the env files in, below and above these folders. */
+const variablesOfFiles = (folders: readonly string[]): readonly Variable[] =>
+  [...new Set(folders)]
+    .flatMap((folder) => [...envFilesIn(folder, 4), ...foldersAbove(folder).flatMap((each) => envFilesIn(each, 0))])
+    .flatMap((file) => Object.entries(attempt(() => parseEnv(fs.readFileSync(file, "utf8"))) ?? {}) as Variable[])
+
+/** The parameters of a URL that select a schema, and no server. */
+const schemaParameters = /(?<=[?&])(?:schema|currentSchema|search_path|options)=[^&]*/g
+
+/** The replacement for a value that has a whole address: a URL, or keywords as in `host=db dbname=shop`. */
+const addressFor = (value: string, target: Target): string | undefined => {
+  const { port, password } = target
+  const schema = (value.match(schemaParameters) ?? []).map((parameter) => `&${parameter}`).join("")
+  const [scheme] = /^(?:postgres(?:ql)?(?:\+\w+)?|pg|postgis|pgsql)(?=:\/\/)/i.exec(value.trim()) ?? []
+  if (scheme !== undefined) return urlOf(target).replace("postgres", scheme) + schema
+  if (/^(?:prisma(?:\+postgres)?|socket):\/|^\w+:postgres(?:ql)?:/i.test(value))
+    return value.startsWith("jdbc:")
+      ? `jdbc:postgresql://127.0.0.1:${port}/postgres?user=postgres&password=${password}&sslmode=disable${schema}`
+      : urlOf(target) + schema
+  if (/^\s*(?:\w+\s*=\s*(?:'[^']*'|[^\s;]*)\s+)*(?:host|hostaddr|dbname)\s*=[^;]*$/.test(value))
+    return `host=127.0.0.1 port=${port} user=postgres password=${password} dbname=postgres sslmode=disable`
+  return /(?:^|;)\s*host\s*=/i.test(value) && /(?:^|;)\s*database\s*=/i.test(value)
+    ? `Host=127.0.0.1;Port=${port};Username=postgres;Password=${password};Database=postgres`
+    : undefined
+}
+
+/** Matches a variable with one part of an address, such as `PGPORT` or `TEST_DB_HOST`. */
+const partOfAddress =
+  /^(?!.*(?:REDIS|MONGO|MYSQL|MARIA))(?<family>(?:\w*_)?(?:PG|POSTGRES(?:QL)?|DB|DATABASE|SQL|RDS|TYPEORM)(?:_\w+?)??_*)(?<part>HOST(?:NAME|ADDR)?|SERVER|PORT|PASS(?:WORD)?|SSL_?(?:MODE)?)(?<suffix>_\w+)?$/i
+
+/**
+ * The replacement for such a variable. Without a variable for the port, the host becomes the folder of the socket, because a tool
+ * would otherwise connect to the default port of this machine.
+ */
+const partFor = (name: string, names: ReadonlySet<string>, { port, password, folder }: Target): string | undefined => {
+  const { family, part = "", suffix = "" } = partOfAddress.exec(name.toUpperCase())?.groups ?? {}
+  const hasPort = names.has(`${family}PORT${suffix}`)
+  if (part === "HOSTADDR") return ""
+  if (/HOST|SERVER/.test(part)) return hasPort ? "127.0.0.1" : folder
+  if (!hasPort) return undefined
+  if (part.startsWith("SSL")) return part.endsWith("MODE") ? "disable" : "false"
+  return part === "PORT" ? String(port) : password
+}
+
+/** The new value of each variable that can lead to a real server. */
+const replacementsFor = (variables: readonly Variable[], target: Target): Variables => {
+  const names = new Set(variables.map(([name]) => name.toUpperCase()))
+  return Object.fromEntries(
+    variables.flatMap(([name, value]) => {
+      const replacement = addressFor(value, target) ?? partFor(name, names, target)
+      return replacement === undefined || name.startsWith("SNOWGLOBE_") ? [] : [[name, replacement]]
+    }),
+  )
+}
+
+/** What libpq needs besides the user's own variables. Without any, it would connect to the default server of this machine. */
+const defaultsFor = (variables: readonly Variable[], target: Target): Variables => {
+  const valuesOf = (wanted: string) => variables.flatMap(([name, value]) => (name === wanted ? value : []))
+  const [services, file] = [valuesOf("PGSERVICE").map((name) => `[${name}]\n`), join(target.folder, "services")]
+  fs.writeFileSync(file, services.join(""))
+  return {
+    ...(valuesOf("PGPORT").length > 0
+      ? { PGHOST: "127.0.0.1", PGPASSWORD: target.password }
+      : { PGHOST: target.folder }),
+    ...(services.length > 0 && { PGSERVICEFILE: file }),
+  }
+}
+
+/**
+ * Replaces the values that a loader such as `dotenv` assigns with its option `override`. `pinned` has the replacement for each
+ * `NAME=VALUE`. Child processes run the source of this function, so it uses nothing outside itself.
+ */
+const pin = (pinned: Variables): (() => void) => {
+  const { env } = process
+  process.env = new Proxy(env, {
+    set: (_, name, value) => Reflect.set(env, name, pinned[`${String(name)}=${value}`] ?? value),
+  })
+  return () => {
+    process.env = env
+  }
+}
+
+/** Adds variables to each child process that lacks them, because the child would take them from an env file. */
+const passToChildren = (variables: Variables): readonly (() => void)[] =>
+  [ChildProcess.prototype, Object(process).binding("spawn_sync")].map((owner) =>
+    intercept(owner, "spawn", {
+      apply: (real, self, [options]) => {
+        const given: readonly string[] = options.envPairs ?? []
+        const missing = Object.entries(variables).filter(([name]) => !given.some((pair) => pair.startsWith(`${name}=`)))
+        options.envPairs = [...given, ...missing.map((variable) => variable.join("="))]
+        return Reflect.apply(real, self, [options])
+      },
+    }),
+  )
+
+const assign = (variables: Readonly<Record<string, string | undefined>>): void => {
+  for (const [name, value] of Object.entries(variables))
+    if (value === undefined) delete process.env[name]
+    else process.env[name] = value
+}
+
+/** Redirects the variables until `restore` is called, and returns the names of those that the user has set. */
+export const redirectVariables = (
+  project: string,
+  target: Target,
+): { readonly names: readonly string[]; readonly restore: () => void } => {
+  const inFiles = variablesOfFiles([project, process.cwd()])
+  const variables = [...inFiles, ...(Object.entries(process.env) as Variable[])]
+  const replacements = replacementsFor(variables, target)
+  const pinned: Variables = Object.fromEntries(
+    inFiles.flatMap(([name, value]) =>
+      name in replacements ? [[`${name}=${value}`, replacements[name] as string]] : [],
+    ),
+  )
+  const preload = join(target.folder, "pin.cjs")
+  fs.writeFileSync(preload, `(${pin})(${JSON.stringify(pinned)})`, { mode: 0o600 })
+  const NODE_OPTIONS = `${process.env.NODE_OPTIONS ?? ""} --require ${JSON.stringify(preload)}`
+  const all = {
+    ...defaultsFor(variables, target),
+    ...replacements,
+    ...(Object.keys(pinned).length > 0 && { NODE_OPTIONS }),
+  }
+  const before = Object.fromEntries(Object.keys(all).map((name) => [name, process.env[name]]))
+  assign(all)
+  const removers = [pin(pinned), ...passToChildren(all)]
+  const restore = () => {
+    for (const remove of removers) remove()
+    assign(before)
+  }
+  return { names: Object.keys(replacements).sort(), restore }
+}
