@@ -13,9 +13,9 @@ const enoughRuns = 100
 
 const hasSeed = (code: string) => /\bseed\b/.test(code)
 
-/** The lines of a text that set too few runs, and no seed. */
+/** The lines of a text that set too few runs, and no seed. With 0 runs, nothing is random. */
 const shortRandomSearches = (text: string): readonly string[] =>
-  text.split("\n").filter((line) => Number(/numRuns: (\d+)/.exec(line)?.[1]) < enoughRuns && !hasSeed(line))
+  text.split("\n").filter((line) => Number(/numRuns: ([1-9]\d*)/.exec(line)?.[1]) < enoughRuns && !hasSeed(line))
 
 describe("an example", () => {
   it("with fewer than 100 runs fixes its seed", () => {

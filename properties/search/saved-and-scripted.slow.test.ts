@@ -70,6 +70,6 @@ it.each<FaultOptions>([{}, { exclude: ["crash"] }, { include: ["crash"] }, { dur
     const scenario = scenarioWith({ responds }, faults)
     const inputs = Array.from({ length: 60 }, (_, nth) => inputOfBatch(scenario, { seed: 1 }, nth))
     const entries = Result.getOrThrow(readCorpus(corpusOf(...inputs), scenario))
-    expect(entries.map(({ wrong }) => wrong)).toEqual(inputs.map(() => undefined))
+    expect(entries.map(({ whySkipped }) => whySkipped)).toEqual(inputs.map(() => undefined))
   },
 )

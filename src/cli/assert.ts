@@ -2,6 +2,7 @@
 import { writeFileSync } from "node:fs"
 import { buffer } from "node:stream/consumers"
 import { deserialize } from "node:v8"
+import { noteExports } from "#search"
 import { type AssertionRequest, breaks, holds, matrix } from "#search/testing"
 import { wrapPlatform } from "#simulator/kernel"
 import { findByName, scenariosIn } from "#simulator/run"
@@ -13,6 +14,7 @@ const assert = async ({ assertion, file, name, options }: AssertionRequest): Pro
   const exported = await importFile(file).catch((error: unknown) => {
     throw new Error(`cannot load ${file} outside Jest: ${describeImportError(error)}`)
   })
+  noteExports(file, scenariosIn(exported))
   const scenario = findByName(scenariosIn(exported), name)
   if (scenario === undefined) throw new Error(`${file} does not export ${name} outside Jest`)
   if (assertion !== "matrix") return { holds, breaks }[assertion](scenario, options as never)

@@ -19,7 +19,7 @@ import {
   saveInput,
   validateInput,
 } from "#simulator/run"
-import { quote } from "#simulator/text"
+import { escapeControls, quote } from "#simulator/text"
 import { deepEqual } from "#simulator/util"
 
 /** A name as a part of a file's name on any system: no separator, no leading dot, and at most 100 of its 255 bytes. */
@@ -36,8 +36,12 @@ export interface CorpusEntry {
   readonly path: string
   /** The input without its design overrides, so that it can run under any design. */
   readonly input: Input
-  /** Why the search skips the input: the system has changed, or a fault is outside the limits of the search. */
-  readonly wrong: string | undefined
+  /** The design overrides under which the input was found. */
+  readonly design: Input["design"]
+  /** The invariant that it violated. */
+  readonly invariant: string | undefined
+  /** Why this search skips the input: the user's limits on faults or fixed parameters rule it out. */
+  readonly whySkipped: string | undefined
 }
 
 const whyOutsideLimits = (scenario: Scenario, input: Input): string | undefined => {
@@ -47,9 +51,14 @@ const whyOutsideLimits = (scenario: Scenario, input: Input): string | undefined 
 
 /**
  * Reads a scenario's inputs from a corpus, sorted by file name. A missing folder is an empty corpus. Fails with a
- * one-line error.
+ * one-line error, also for an input that the system can no longer run: to skip it would end a regression test unnoticed.
+ * `original` is the scenario before the user has fixed any of its parameters.
  */
-export const readCorpus = (folder: string, scenario: Scenario): Result.Result<readonly CorpusEntry[], string> => {
+export const readCorpus = (
+  folder: string,
+  scenario: Scenario,
+  original = scenario,
+): Result.Result<readonly CorpusEntry[], string> => {
   let names: readonly string[]
   try {
     names = readdirSync(folder)
@@ -62,9 +71,16 @@ export const readCorpus = (folder: string, scenario: Scenario): Result.Result<re
     const path = join(folder, name)
     const read = readSaved(path)
     if (Result.isFailure(read)) return Result.fail(read.failure)
-    if (read.success.input.scenario !== scenario.name) continue
-    const input = { ...read.success.input, design: {} }
-    all.push({ path, input, wrong: validateInput(scenario, input) ?? whyOutsideLimits(scenario, input) })
+    const { input: found, invariant } = read.success
+    if (found.scenario !== scenario.name) continue
+    const input = { ...found, design: {} }
+    const stale = validateInput(original, input)
+    if (stale !== undefined)
+      return Result.fail(
+        `${scenario.name} can no longer run ${escapeControls(path)}: ${stale}. Edit that file, or delete it and search the flawed design for a new one`,
+      )
+    const whySkipped = validateInput(scenario, input) ?? whyOutsideLimits(scenario, input)
+    all.push({ path, input, design: found.design, invariant, whySkipped })
   }
   return Result.succeed(all)
 }

@@ -2,15 +2,13 @@
 import * as Effect from "effect/Effect"
 import * as fc from "fast-check"
 import { anyFault, defineScenario, defineSystem, Events, faultSchedule, run, scenarioOf } from "snowglobe"
-import { formatRun } from "snowglobe/report"
 import { systems } from "snowglobe/systems"
 import { expect, it } from "vitest"
 import { portableCommand } from "#search"
 import { faultsOverBudget, resolveSetup } from "#simulator/run"
 import { allKinds } from "#simulator/world"
 import { replication } from "#systems/replication"
-import { runCliInline, runCliInlineJson } from "../../cli/run-cli.ts"
-import { exported, greeter } from "../../support/fixtures/created.ts"
+import { runCliInline } from "../../cli/run-cli.ts"
 import { runs } from "../../support/thorough/scale.ts"
 import { replaysWith, simulate, times } from "./hand-written.fixtures.ts"
 
@@ -74,16 +72,4 @@ it("the events of a run that died throw its error, and a system in a test file g
   const result = run(scenario, scenario.script(1))
   expect(() => Events.collect(Events.starts, result)).toThrow(/ended in an error.*oops/)
   expect(portableCommand(result)).toBeUndefined()
-})
-
-it("a system that a function creates gets a command, whose digest detects another system of the same name", async () => {
-  const faults = "bounce:server@50"
-  const replay = async (system: typeof exported) => {
-    const scenario = defineScenario({ system, script: { calls: [], faults, calmAt: 100, until: 200 } })
-    const [command = ""] =
-      /replay sg1\.\S+ --load \S+/.exec(formatRun(run(scenario, scenario.script(1))).join("\n")) ?? []
-    return (await runCliInlineJson(...command.split(" "))).json
-  }
-  expect(await replay(exported)).toMatchObject({ changed: false })
-  expect(await replay(greeter("another word"))).toMatchObject({ changed: true })
 })

@@ -78,3 +78,40 @@ it("says how a system in a test file gets a command", async () => {
   expect(printed[0]?.text).toMatch(/a property of own has failed.*export the system from a module other than the test/s)
   expect(printed[0]?.text).not.toContain("npx")
 })
+
+it("offers the failing run of a property that awaits while another one passes", async () => {
+  const failing = new Set<string>()
+  const later = (predicate: (at: number) => boolean) => async (at: number) => {
+    await Promise.resolve()
+    return predicate(at)
+  }
+  const fails = (at: number) => {
+    now += 1000
+    failing.add(crashAt(at).digest.slice(0, 8))
+    return at < 613
+  }
+  const [message] = await Promise.all([
+    fc.assert(fc.property(fc.nat(900), later(fails)), { examples: [[900]] }).catch(({ cause }) => cause.message),
+    fc.assert(
+      fc.property(
+        fc.nat(900),
+        later((at) => simulate([{ kind: "pause", target: "n2", at, for: 1 }]).verdict !== "violated"),
+      ),
+      { numRuns: 30 },
+    ),
+  ])
+  for (const text of [printed[0]?.text, message]) {
+    const [command = ""] = /replay sg1\.\S+/.exec(text) ?? expect.fail(`No command in ${text}`)
+    expect(failing).toContain((await runCliInlineJson(...command.split(" "))).json.recorded)
+  }
+})
+
+it("offers no run of a property whose script is invalid", async () => {
+  const message = await failureOf(5000, (at) => {
+    crashAt(at)
+    now += 5000
+    if (at >= 613) simulate([{ kind: "crash", target: "nowhere", at }])
+  })
+  expect(message).toContain("nowhere")
+  expect(printed).toEqual([])
+})

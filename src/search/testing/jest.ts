@@ -5,8 +5,9 @@
 import { spawnSync } from "node:child_process"
 import { fileURLToPath, pathToFileURL } from "node:url"
 import { serialize } from "node:v8"
-import { filesToLoad } from "#search"
-import { type AnySystem, type Scenario, scenarioOf, scenariosIn } from "#simulator/run"
+import { exporterOfScenario } from "#search"
+import { type AnySystem, type Scenario, scenarioOf } from "#simulator/run"
+import { findExporter } from "./find-exporter.ts"
 
 /** The input of the child process. */
 export interface AssertionRequest {
@@ -31,9 +32,11 @@ export const assertInChild = async (
   options: object,
 ): Promise<void> => {
   const scenario = scenarioOf(subject)
-  const { name, file = "" } = scenario
+  const { name } = scenario
+  await findExporter(scenario, jestLoader())
+  const file = exporterOfScenario(scenario)
   // A scenario that only has the name of an exported one would pass without being tested.
-  if (filesToLoad(scenario).length === 0 || !scenariosIn((await jestLoader()?.(file)) ?? {}).includes(scenario))
+  if (file === undefined)
     throw new Error(`${name}: under Jest, a child process loads the system; define and export it in a separate module`)
   const [local] =
     Object.entries(options).find(([, value]) => [value].flat().some((it) => typeof it === "function")) ?? []

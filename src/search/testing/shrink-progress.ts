@@ -2,10 +2,9 @@
  * Reports on a failing property while fast-check shrinks it, which can take minutes. Shrinking a synchronous property never yields to the
  * event loop, so no timer would fire. The plugin therefore checks the clock before each execution of the predicate.
  */
-import { filesToReplay, portableCommand } from "#search"
 import { plural } from "#simulator/kit"
 import type { RunResult } from "#simulator/run"
-import { describeViolation, noViolation } from "./describe-run.ts"
+import { describeRun } from "./describe-run.ts"
 
 /** How long shrinking stays silent, and the time between two lines of progress, in milliseconds of real time. */
 const [quietMillis, progressMillis] = [3000, 15_000]
@@ -17,15 +16,6 @@ const advice = [
 
 const sizeOf = ({ input: { operations, faults } }: RunResult): string =>
   `${plural(operations.length, "call")} and ${plural(faults.length, "fault")}`
-
-/** The verdict of a run and the command that replays it, as far as they exist. */
-const linesAbout = (result: RunResult): readonly string[] => {
-  const [command, violation] = [portableCommand(result), describeViolation(result)]
-  if (command !== undefined) return [violation ?? noViolation, `To see the run now: ${command}`]
-  const lines = violation === undefined ? [] : [violation]
-  if (filesToReplay(result.scenario) !== undefined) return lines
-  return [...lines, "To get a replay command, export the system from a module other than the test."]
-}
 
 /** Bypasses the console, which a test runner buffers until the event loop turns. */
 const print = (...lines: readonly string[]): void => void process.stderr.write(`snowglobe: ${lines.join("\n  ")}\n`)
@@ -61,7 +51,7 @@ export class ShrinkProgress {
     print(
       `a property of ${name} has failed in run ${this.#failedRun}. fast-check is shrinking its input, which can take minutes.`,
       `The smallest failure so far has ${sizeOf(smallest)}.`,
-      ...linesAbout(smallest),
+      ...describeRun(smallest, (command) => [`To see the run now: ${command}`]),
       ...advice,
     )
   }

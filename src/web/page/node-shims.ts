@@ -147,6 +147,10 @@ export class EventEmitter {
 
   removeAllListeners(): void {}
 }
+/** A stub. No property runs in a page. */
+export class AsyncLocalStorage {
+  getStore(): void {}
+}
 export const setImmediate = (task: () => void): void => {
   setTimeout(task, 0)
 }
