@@ -76,6 +76,15 @@ describe("control characters", () => {
     expect([error.message, error.stack, (error.cause as Error).message].join("\n")).not.toMatch(control)
   })
 
+  it("the notes of holds have none", async () => {
+    const write = vi.spyOn(process.stderr, "write").mockReturnValue(true)
+    await holds(noisy, { token: tokenOf(noisy, controls) }).catch(() => {})
+    const printed = write.mock.calls.map(([text]) => text).join("")
+    write.mockRestore()
+    expect(printed).toContain("]0;title")
+    expect(printed).not.toMatch(control)
+  })
+
   describe("on a terminal", () => {
     const { isTTY } = process.stdout
     afterEach(() => {

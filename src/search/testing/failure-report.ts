@@ -1,6 +1,7 @@
 import { filesToReplay, portableCommand } from "#search"
 import { type Finding, formatReportOrVerdict, reportEvents, reportOrVerdictOf } from "#search/report"
 import { type Input, type RunResult, run, type Scenario, tokenOfRun, withinEvents } from "#simulator/run"
+import { escapeControls } from "#simulator/text"
 import { describeNoExporter } from "./describe-run.ts"
 import type { HoldsOptions } from "./holds-options.ts"
 import { writePage } from "./subprocess.ts"
@@ -33,7 +34,7 @@ export const reported = (finding: Finding, { save, verbose }: HoldsOptions): rea
 /** Prints a violation as soon as it is found, because shrinking may take minutes, and the test runner may end the test before that. */
 export const announce = (scenario: Scenario, found: Input, invariant: string): void => {
   // A test runner buffers the console until the event loop turns.
-  const print = (text: string) => process.stderr.write(`snowglobe: ${scenario.name} ${text}\n`)
+  const print = (text: string) => process.stderr.write(escapeControls(`snowglobe: ${scenario.name} ${text}\n`))
   print(`violates ${invariant}.`)
   const result = run(scenario, found, { keep: "nothing" })
   const replay = result.verdict === "violated" ? howToReplay(result, invariant) : undefined

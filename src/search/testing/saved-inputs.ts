@@ -23,7 +23,7 @@ import type { HoldsOptions } from "./holds-options.ts"
 export const opened = (subject: Scenario | AnySystem, token: string) => {
   const { scenario, input, digest, invariant, versions } = orThrow(openToken(token, [scenarioOf(subject)]))
   const change = describeVersionChange(versions)
-  if (change !== undefined) console.warn(`snowglobe: ${scenario.name}: the token was ${change}`)
+  if (change !== undefined) console.warn(escapeControls(`snowglobe: ${scenario.name}: the token was ${change}`))
   return { scenario, recorded: { input, digest, invariant } }
 }
 
@@ -42,7 +42,9 @@ const warnIfHidden = (
   if (violated === undefined || failsAsSaved(scenario, later, only)) return
   const delay = formatDuration(firstCallOf(later) - firstCallOf(input))
   console.warn(
-    `snowglobe: ${scenario.name}: the token passes only because its calls were postponed by ${delay}, until the nodes are ready. At its recorded times, it still violates ${violated.name}. If a call is early on purpose, put it in a script.`,
+    escapeControls(
+      `snowglobe: ${scenario.name}: the token passes only because its calls were postponed by ${delay}, until the nodes are ready. At its recorded times, it still violates ${violated.name}. If a call is early on purpose, put it in a script.`,
+    ),
   )
 }
 

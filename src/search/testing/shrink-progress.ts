@@ -4,6 +4,7 @@
  */
 import { plural } from "#simulator/kit"
 import type { RunResult } from "#simulator/run"
+import { escapeControls } from "#simulator/text"
 import { describeRun } from "./describe-run.ts"
 
 /** How long shrinking stays silent, and the time between two lines of progress, in milliseconds of real time. */
@@ -18,7 +19,8 @@ const sizeOf = ({ input: { operations, faults } }: RunResult): string =>
   `${plural(operations.length, "call")} and ${plural(faults.length, "fault")}`
 
 /** Bypasses the console, which a test runner buffers until the event loop turns. */
-const print = (...lines: readonly string[]): void => void process.stderr.write(`snowglobe: ${lines.join("\n  ")}\n`)
+const print = (...lines: readonly string[]): void =>
+  void process.stderr.write(escapeControls(`snowglobe: ${lines.join("\n  ")}\n`))
 
 export class ShrinkProgress {
   /** How many smaller inputs have failed too. */
