@@ -4,13 +4,22 @@ import { type Scenario, scenariosIn } from "#simulator/run"
 
 type Importer = (file: string) => Promise<object>
 
-/** Gives the instance of a module that the test has imported. Vitest keeps its own, which an `import()` in a package does not reach. */
+/** The globals of a Vitest worker. */
+interface VitestGlobals {
+  readonly __vitest_mocker__?: { importActual(id: string, importer: string): Promise<object> }
+  readonly __vitest_worker__?: {
+    readonly evaluatedModules?: { readonly fileToModulesMap: ReadonlyMap<string, unknown> }
+  }
+}
+
+/**
+ * Gives the instance of a module that the test has imported. Vitest keeps its own, which an `import()` in a package does not reach.
+ * It does not know a module that such a package has imported.
+ */
 const importAsCaller: Importer = (file) => {
-  const vitest: { importActual(id: string, importer: string): Promise<object> } | undefined = Reflect.get(
-    globalThis,
-    "__vitest_mocker__",
-  )
-  return vitest?.importActual(file, file) ?? importLoaded(file)
+  const { __vitest_mocker__: mocker, __vitest_worker__: worker } = globalThis as VitestGlobals
+  const isNative = worker?.evaluatedModules?.fileToModulesMap.has(file.replaceAll("\\", "/")) === false
+  return mocker === undefined || isNative ? importLoaded(file) : mocker.importActual(file, file)
 }
 
 /** How long a test waits for the import of a module that this process has already loaded. */
