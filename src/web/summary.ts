@@ -1,31 +1,52 @@
 /** A run to export, and its summary in text: its verdict, its design and its replay command. */
 import { designChangesOf } from "#search/report"
-import { type Card, type Input, type RunResult, replayCommand, type Scenario, withLoadFlags } from "#simulator/run"
+import {
+  type Card,
+  conclusionOf,
+  formatConclusion,
+  type Input,
+  type RunResult,
+  replayCommand,
+  type Scenario,
+  searchAdvice,
+  withLoadFlags,
+} from "#simulator/run"
 import type { Film } from "#ui/film"
+import type { Headline } from "./diagrams/card.ts"
 import type { SiteLinks } from "./page/layout.ts"
 
-/** The verdict as one sentence, or undefined while the run has no verdict yet. */
-export const formatVerdict = ({ violation, result }: Pick<Film, "violation" | "result">): string | undefined => {
+/** The verdict as a paragraph, or undefined while the run has no verdict yet. */
+export const formatVerdict = (
+  { violation, result }: Pick<Film, "violation" | "result">,
+  load: readonly string[],
+): string | undefined => {
   if (violation !== undefined) {
     const note = violation.untolerated === undefined ? "" : ` The invariant is ${violation.untolerated}.`
     return `Violated: ${violation.because}.${note}`
   }
-  if (result === undefined) return undefined
-  const { verdict, invariants } = result
-  const held = invariants.filter((each) => each.verdict === "holds").length
-  return verdict === "unknown"
-    ? `No verdict: ${invariants.find((each) => each.verdict === "unknown")?.waits ?? "no invariant was checked"}.`
-    : `No violation: ${held} of ${invariants.length} invariants were checked and hold.`
+  return (
+    result &&
+    [formatConclusion(conclusionOf(result)), ...searchAdvice(result, load)].map((each) => each.trim()).join(" ")
+  )
 }
 
+const verdictClasses = { holds: "ok", avoided: "strong", violated: "bad", unknown: "warn" } as const
+
 /** The CSS class of a verdict. A run that is unfinished, or that an error ended, is never "ok". */
-export const verdictClass = ({ violation, result }: Pick<Film, "violation" | "result">): "bad" | "ok" | "dim" => {
-  if (violation !== undefined || result?.verdict === "violated") return "bad"
-  return result?.verdict === "holds" ? "ok" : "dim"
+export const verdictClass = ({ violation, result }: Pick<Film, "violation" | "result">): string => {
+  if (violation !== undefined) return "bad"
+  return result === undefined ? "dim" : verdictClasses[conclusionOf(result).outcome]
+}
+
+/** The headline of a run that has ended without a violation. */
+export const conclusionHeadline = (result: RunResult): Headline => {
+  const { headline, details } = conclusionOf(result)
+  const lead = `The run uses ${formatDesign(result.scenario, result.input)}.`
+  return { title: headline, subtitle: "", lead, answer: details.join(" ") }
 }
 
 /** The design choices of a run that differ from the defaults, as `choice=value` pairs. */
-export const formatDesign = (scenario: Scenario, input: Pick<Input, "design" | "size">): string => {
+const formatDesign = (scenario: Scenario, input: Pick<Input, "design" | "size">): string => {
   const chosen = designChangesOf(scenario, input)
   return chosen.length === 0 ? "the default design" : chosen.join(" ")
 }

@@ -55,13 +55,17 @@ export const polling = (millis: number) => async () => {
 }
 
 /** A server whose first start writes a marker, and its data 30 ms later. A restart in between violates `hasData`. */
-export const setsUp = async ({ record }: { readonly record: (name: string, value: unknown) => void }) => {
+export const setsUp = async (
+  { record }: { readonly record: (name: string, value: unknown) => void },
+  listensAfter = 0,
+) => {
   if (!existsSync("/marker")) {
     writeFileSync("/marker", "")
     await sleep(30)
     writeFileSync("/data", "")
   }
   record("started", existsSync("/data"))
+  if (listensAfter > 0) await sleep(listensAfter)
   echo()
 }
 export const hasData: Spec["invariants"] = ({ facts }) => ({

@@ -78,8 +78,13 @@ describe("a saved input", () => {
   })
 
   it("keeps the time of a fault that still shows a bug of the start", async () => {
-    const scenario = scenarioWith({ app: setsUp, other: sleeping(() => 500) }, { invariants: hasData })
+    const scenario = scenarioWith({ app: (context) => setsUp(context, 470) }, { invariants: hasData })
     expect(timesOf(await prepared(scenario, savedFor(scenario)))).toEqual([20, 600])
+  })
+
+  it("keeps its times if its calls do not need the slower node", async () => {
+    const scenario = scenarioWith({ app: db, other: sleeping(() => 500) })
+    expect(timesOf(await prepared(scenario, savedFor(scenario)))).toEqual([20, 100])
   })
 
   it("keeps an early call as the token of unchanged code", async () => {
@@ -89,17 +94,20 @@ describe("a saved input", () => {
   })
 
   it.each([
-    ["warns if it passes only postponed", "available", 500, [/postponed by 500 ms.* still violates available\./]],
-    ["is silent if its own invariant holds at the recorded times", "no-defects", 500, []],
-    ["is silent if it needs no delay", "available", 20, []],
-  ])("as the token of changed code, %s", async (_, invariant, millis, warnings) => {
+    [
+      "says that it was postponed for a program that does not listen yet",
+      500,
+      [/postponed by 500 ms/, /✔ available holds/],
+    ],
+    ["is not postponed if it needs no delay", 20, [/✔ available holds/]],
+  ])("as the token of changed code, %s", async (_, millis, lines) => {
     const before = scenarioWith({ app: () => sleep(400).then(db), other: () => console.log("old code") }, available)
     const result = await outsidePromises(() => run(before, { ...savedFor(before), faults: [] }))
     const after = scenarioWith({ app: sleeping(() => millis), other: db }, available)
-    const warn = vi.spyOn(console, "warn").mockImplementation(() => {})
-    onTestFinished(() => warn.mockRestore())
-    await holds(after, { token: tokenOfRun(result, invariant) as string })
-    expect(warn.mock.calls.flat()).toEqual(warnings.map((line) => expect.stringMatching(line)))
+    const info = vi.spyOn(console, "info").mockImplementation(() => {})
+    onTestFinished(() => info.mockRestore())
+    await holds(after, { token: tokenOfRun(result) as string })
+    expect(info.mock.calls.flat()).toEqual(lines.map((line) => expect.stringMatching(line)))
   })
 })
 

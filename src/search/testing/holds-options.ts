@@ -26,7 +26,7 @@ export interface HoldsOptions<Chosen = Design> extends fc.Parameters<[Input]> {
   readonly unknown?: "allow"
   /**
    * Runs only the input in this token, as printed by a report. It keeps the design, parameters and topology of its own scenario.
-   * It is postponed if a Node program has changed, and is no longer ready for its first call. A warning says so if it passes only that way.
+   * A counterexample passes if its violation is gone, as in `snowglobe replay`. Its calls are postponed if a fix of a Node program does not listen yet.
    */
   readonly token?: string
   /**

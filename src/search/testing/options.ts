@@ -1,6 +1,6 @@
 /** The shapes of the options that the assertions, `run` and `shake` share. */
-import { Is } from "#simulator/kit"
-import { type AnySystem, builtInInvariants, type Scenario, scenarioOf, subjectShape } from "#simulator/run"
+import { builtInInvariantNames, Is } from "#simulator/kit"
+import { type AnySystem, type Scenario, scenarioOf, subjectShape } from "#simulator/run"
 
 /** Throws unless the subject of the function `where` is a system or a scenario. */
 export const optionShapesOf = (where: string, subject: Scenario | AnySystem) => {
@@ -8,7 +8,7 @@ export const optionShapesOf = (where: string, subject: Scenario | AnySystem) => 
   const names = system.invariants.map(({ name }) => name)
   return {
     design: Is.record(Is.string),
-    invariant: Is.oneOf(...names, ...Object.values(builtInInvariants).map(({ name }) => name)),
+    invariant: Is.oneOf(...names, ...builtInInvariantNames),
     faults: Is.object,
     seed: Is.integer,
     numRuns: Is.atLeast(1),

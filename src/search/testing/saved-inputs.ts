@@ -1,18 +1,18 @@
 import type { CorpusEntry } from "#search"
-import { failsAsSaved, prepareSaved, readCorpus, withBatchDesign } from "#search"
+import { prepareSaved, readCorpus, runSaved, withBatchDesign } from "#search"
+import { describePostponement, inputToReplay } from "#search/report"
 import {
   type AnySystem,
+  asReplay,
+  conclusionOf,
   describeVersionChange,
-  firstCallOf,
+  formatConclusion,
   type Input,
   openToken,
-  type RunResult,
-  run,
   type Scenario,
   scenarioOf,
 } from "#simulator/run"
 import { escapeControls } from "#simulator/text"
-import { formatDuration } from "#simulator/world"
 import { orThrow } from "./assertion.ts"
 import type { HoldsOptions } from "./holds-options.ts"
 
@@ -21,49 +21,41 @@ import type { HoldsOptions } from "./holds-options.ts"
  * run may then pass only because its schedule has changed.
  */
 export const opened = (subject: Scenario | AnySystem, token: string) => {
-  const { scenario, input, digest, invariant, versions } = orThrow(openToken(token, [scenarioOf(subject)]))
-  const change = describeVersionChange(versions)
+  const { scenario, ...recorded } = orThrow(openToken(token, [scenarioOf(subject)]))
+  const change = describeVersionChange(recorded.versions)
   if (change !== undefined) console.warn(escapeControls(`snowglobe: ${scenario.name}: the token was ${change}`))
-  return { scenario, recorded: { input, digest, invariant } }
+  return { scenario, recorded }
 }
 
 /** The input of a token, the beginning of its run's digest, and the invariant that its run violated. */
 export type Recorded = ReturnType<typeof opened>["recorded"]
 
-/** Warns if a token's input still violates its invariant at the `recorded` times, and passes only as `later`. Its call may be early on purpose. */
-const warnIfHidden = (
-  recorded: RunResult,
-  later: Input,
-  invariant: string | undefined,
-  only: string | undefined,
-): void => {
-  const { scenario, input, invariants } = recorded
-  const violated = invariants.find(({ name, verdict }) => verdict === "violated" && name === (invariant ?? name))
-  if (violated === undefined || failsAsSaved(scenario, later, only)) return
-  const delay = formatDuration(firstCallOf(later) - firstCallOf(input))
-  console.warn(
-    escapeControls(
-      `snowglobe: ${scenario.name}: the token passes only because its calls were postponed by ${delay}, until the nodes are ready. At its recorded times, it still violates ${violated.name}. If a call is early on purpose, put it in a script.`,
-    ),
-  )
-}
-
 type SavedOptions = Pick<HoldsOptions, "design" | "invariant">
 
-/** A saved input as a search runs it: under the design of the options, and once the nodes are ready. */
+/** An input of a corpus as a search runs it: under the design of the options, and once the programs listen. */
 export const inputToRun = (scenario: Scenario, saved: Input, { design = {}, invariant }: SavedOptions): Input =>
-  prepareSaved(scenario, withBatchDesign(scenario, saved, design), (each) => failsAsSaved(scenario, each, invariant))
+  prepareSaved(scenario, withBatchDesign(scenario, saved, design), invariant)
 
-/** A token that still gives its recorded run is never postponed, because its early calls may be intended. */
-export const inputOfToken = (scenario: Scenario, recorded: Recorded, options: SavedOptions): Input => {
-  const { design = {}, invariant } = options
-  const same = withBatchDesign(scenario, recorded.input, design)
-  const later = inputToRun(scenario, recorded.input, options)
-  if (firstCallOf(later) === firstCallOf(same)) return same
-  const again = run(scenario, same, { keep: "nothing", ...(invariant !== undefined && { only: invariant }) })
-  if (again.digest.startsWith(recorded.digest)) return same
-  warnIfHidden(again, later, invariant ?? recorded.invariant, invariant)
-  return later
+/** The input of a token, as `snowglobe replay` runs it. */
+export const inputOfToken = (
+  scenario: Scenario,
+  recorded: Recorded,
+  { design = {}, invariant }: SavedOptions,
+): Input => {
+  const input = inputToReplay(scenario, recorded, withBatchDesign(scenario, recorded.input, design), invariant)
+  const postponement = describePostponement(recorded.input, input)
+  if (postponement !== undefined) console.info(escapeControls(`snowglobe: ${scenario.name}: ${postponement}`))
+  return input
+}
+
+/** Prints the verdict of a counterexample whose run has violated nothing. Throws unless that run shows that the violation is gone. */
+export const expectFixed = (scenario: Scenario, input: Input, invariant: string, only: string | undefined): void => {
+  const result = asReplay(runSaved(scenario, input, only), invariant)
+  // The tally has the reason why a violation under faults that the design does not tolerate is no pass.
+  if (result.verdict === "violated") return
+  const line = escapeControls(`${scenario.name}: ${formatConclusion(conclusionOf(result))}`)
+  if (result.verdict !== "holds") throw new Error(line)
+  console.info(`snowglobe: ${line} One input cannot show that a fix is right, so keep a search beside this test.`)
 }
 
 /** The entries of a corpus that a search runs. It warns about those that the user's `faults` rule out. */

@@ -2,6 +2,7 @@
 import { type Design, isCorrect, spellDesign, violatedBy } from "#simulator/kit"
 import { differingChoices, sameDesign } from "../session/design-runs.ts"
 import type { Session } from "../session/session.ts"
+import { glyphs } from "../terminal/glyphs.ts"
 import type { Commands } from "./commands.ts"
 import { type Menu, type MenuRow, submenu } from "./overlays.ts"
 import { hasDesign } from "./session-state.ts"
@@ -9,8 +10,6 @@ import { parameterRows } from "./value-editors.ts"
 
 /** A design choice of the system. It `isFlawed` if its value in this run is. */
 type Choice = Session["scenario"]["system"]["designs"][string] & { readonly name: string; readonly isFlawed: boolean }
-
-const verdictMarks = { violated: "✗", holds: "✔", unknown: "…" } as const
 
 const heading = (label: string, description: string): MenuRow => ({ label, description, isHeading: true })
 
@@ -48,7 +47,7 @@ const noteOf = (
   const wasCompared = differingChoices(designRuns.map((run) => run.design)).includes(choice)
   // Only the design that this row replays counts. Any other run with the value may have failed because of another choice.
   const ownRun = designRuns.find((run) => sameDesign(run.design, { ...design, [choice]: value }))
-  return wasCompared && ownRun !== undefined ? `${verdictMarks[ownRun.verdict]} ${state}` : state
+  return wasCompared && ownRun !== undefined ? `${glyphs[ownRun.verdict]} ${state}` : state
 }
 
 /** Returns the values of choices, under the question of each choice. */

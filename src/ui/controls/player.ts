@@ -11,7 +11,7 @@
  *    `play`, because a rerun or a step of the user can reach either.
  */
 import type { Design } from "#simulator/kit"
-import { type CaptionStop, endOfViews } from "../film/story.ts"
+import { type CaptionStop, endOfViews, rateToEnd } from "../film/story.ts"
 import { openingOf } from "../session/opening.ts"
 import type { Session, ViolationInfo } from "../session/session.ts"
 import type { Narrator } from "./narrator.ts"
@@ -222,7 +222,7 @@ export class Player {
   /** The virtual microseconds per wall second, without the user's factor on the speed. */
   get rate(): number {
     const { pace } = this.#session
-    const wanted = this.#rateToNextStop ?? this.#rateWhileIdle ?? this.#rateOfViews ?? pace
+    const wanted = this.#rateToNextStop ?? this.#rateWhileIdle ?? this.#rateOfViews ?? this.#rateToVerdict ?? pace
     return Math.max(wanted, pace / maxSlowdown)
   }
 
@@ -234,6 +234,14 @@ export class Player {
     if (next?.seconds === undefined) return undefined
     const from = stops.findLast((stop) => stop.at <= at)?.at ?? this.#playsFrom
     return (next.at - from) / next.seconds
+  }
+
+  /** A recorded counterexample has its verdict at the end of its run. With its own design, its faults keep their usual speed. */
+  get #rateToVerdict(): number | undefined {
+    const { open, counterexampleTo, reportedInvariant, at, run, pace } = this.#session
+    if (open || counterexampleTo === undefined || !this.#isNarrated) return undefined
+    const { calmAt } = run.input
+    return Math.max(pace, rateToEnd(at, reportedInvariant === undefined ? this.#playsFrom : calmAt, calmAt))
   }
 
   get #rateWhileIdle(): number | undefined {

@@ -1,13 +1,13 @@
 /** A run for exported pages. It is simulated in slices, and its board can be shown at any time that it has reached. */
 
-import { type Input, type InvariantResult, Run, type RunResult, type Scenario } from "#simulator/run"
+import { asReplay, type Input, type InvariantResult, Run, type RunResult, type Scenario } from "#simulator/run"
 import type { ClusterView } from "../session/cluster-view.ts"
 import { type ViolationInfo, violationsOf } from "../session/invariant-status.ts"
 import { openingOf } from "../session/opening.ts"
 import { type FaultMarker, Snapshots } from "../session/snapshots.ts"
 
 export { openingOf } from "../session/opening.ts"
-export { type CaptionStop, type CardPlayback, storyOf, violationOf } from "./story.ts"
+export { type CaptionStop, type CardPlayback, rateToEnd, storyOf, violationOf } from "./story.ts"
 
 /** Playback starts this many microseconds before the time of interest, to show what led to it. */
 export const leadMicros = 250_000
@@ -19,11 +19,14 @@ export class Film {
   readonly #snapshots: Snapshots
   readonly #about: readonly string[]
   #result: RunResult | undefined
+  /** The invariant that the input has violated before, if the run is the replay of a counterexample. */
+  readonly counterexampleTo: string | undefined
   /** The first violation of an invariant of interest, or else of any invariant. */
   violation: ViolationInfo | undefined
 
   /** `about` has the names of the invariants of interest. */
-  constructor(scenario: Scenario, input: Input, about = scenario.about) {
+  constructor(scenario: Scenario, input: Input, about = scenario.about, counterexampleTo?: string) {
+    this.counterexampleTo = counterexampleTo
     const run = new Run(scenario, input, { haltAtViolation: true })
     this.#run = run
     this.#snapshots = new Snapshots(run, input.calmAt, forever)
@@ -77,7 +80,7 @@ export class Film {
     if (this.violation === undefined) this.#notice((name) => this.#about.includes(name))
     if (this.#run.ended) {
       if (this.violation === undefined) this.#notice(() => true)
-      this.#result = this.#run.result()
+      this.#result = asReplay(this.#run.result(), this.counterexampleTo)
     }
   }
 

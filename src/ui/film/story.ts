@@ -19,6 +19,13 @@ export interface CaptionStop {
 
 const [stepSeconds, fixSeconds, endingSeconds] = [4, 7, 2]
 
+/**
+ * The speed of a replay that plays to the end of its run, in virtual microseconds per wall second. Its faults take as long as those of a
+ * fix. The recovery phase may last for minutes, so it gets faster as it continues.
+ */
+export const rateToEnd = (at: number, from: number, calmAt: number): number =>
+  Math.max((calmAt - from) / fixSeconds, (at - calmAt) / endingSeconds)
+
 export const toMicros = (seconds: number): number => Math.round(seconds * 1_000_000)
 
 /** When the last time axis of some views ends, in microseconds. */
@@ -64,8 +71,10 @@ export const storyOf = (card: Card, from: number, scriptEnd: number): CardPlayba
   if (!card.fix?.setting) return { stops, ...own }
   const { views, lines, tone, setting, delay = 0 } = card.fix
   const [fix, price] = lines
+  // A written view lasts as long as its run, but a computed one ends with the last event that shows the fix at work.
+  const shown = own ? Math.min(endOfViews(views), scriptEnd) : endOfViews(views)
   const stop: CaptionStop = {
-    at: Math.max(from + 1, last + toMicros(delay), Math.min(endOfViews(views), scriptEnd)),
+    at: Math.max(from + 1, last + toMicros(delay), shown),
     label: fix?.label ?? "",
     text: `${fix?.text} ${price?.label === "Price" ? `Price: ${price.text}` : ""}`.trim(),
     colour: tone === "plain" ? "strong" : tone,

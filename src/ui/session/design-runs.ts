@@ -1,7 +1,7 @@
 /** The designs with which a session's input has been run, and the labels that distinguish them. */
 
 import type { Design } from "#simulator/kit"
-import { type Input, type InvariantResult, resolveSetup, type Scenario } from "#simulator/run"
+import { type Input, type InvariantResult, type ReplayOutcome, resolveSetup, type Scenario } from "#simulator/run"
 import { memoized } from "#simulator/util"
 
 /** Returns the values of all parameters and choices of an input, by name. A parameter with the name of a choice gets a suffix. */
@@ -22,10 +22,27 @@ export interface DesignRun {
   readonly chosen: Pick<Input, "design" | "size" | "core">
   /** The `delay` of the session in this run, in microseconds. */
   readonly delay: number
-  readonly verdict: "violated" | "holds" | "unknown"
+  readonly verdict: ReplayOutcome
   /** The time of the first violation, in microseconds. */
   readonly violatedAt: number | undefined
   readonly results: readonly InvariantResult[]
+}
+
+/** The invariant that the latest failing design has violated: the first that the scenario is `about`, or else the first of all. */
+export const violatedByEarlier = (runs: readonly DesignRun[], about: readonly string[]): string | undefined => {
+  const { results = [] } = runs.findLast(({ verdict }) => verdict === "violated") ?? {}
+  const violated = results
+    .flatMap(({ name, violation }) => (violation === undefined ? [] : { name, entry: violation.entry }))
+    .sort((a, b) => a.entry - b.entry)
+  return (violated.find(({ name }) => about.includes(name)) ?? violated[0])?.name
+}
+
+/** The verdict of a run in progress. It holds once one of the `subjects` was checked. */
+export const verdictSoFar = (results: readonly InvariantResult[], subjects: readonly string[]): ReplayOutcome => {
+  if (results.some(({ verdict }) => verdict === "violated")) return "violated"
+  const isChecked = ({ name, tested, kind }: InvariantResult) =>
+    subjects.includes(name) && tested !== undefined && kind !== "eventually"
+  return results.some(isChecked) ? "holds" : "unknown"
 }
 
 /** The summary of a `DesignRun` that the header shows. */

@@ -12,6 +12,8 @@ export interface EmbeddedRun {
   readonly from: number
   /** The names of the invariants that the page is about. */
   readonly about: readonly string[]
+  /** The invariant that the input has violated, in this run or before its fix. */
+  readonly counterexampleTo?: string | undefined
   /** The files that the command line needs as `--load` to replay the run. */
   readonly load: readonly string[]
   /** The steps and the fix of the card that the page shows. */

@@ -141,7 +141,8 @@ const sentence = (text: string): string => `${capitalize(text).replace(/\.$/, ""
 /** The page of a run. It opens on its question, plays the steps of its card, and ends with the card. */
 export const renderRunPage = ({ result, card, load, site, broken }: RunExport, script: string): string => {
   const { scenario, input } = result
-  const about = broken === undefined ? scenario.about : [broken.invariant]
+  const counterexampleTo = broken?.invariant ?? result.counterexampleTo
+  const about = counterexampleTo === undefined ? scenario.about : [counterexampleTo]
   const film = new Film(scenario, input, about)
   const hasScriptedFaults = JSON.stringify(input.faults) === JSON.stringify(scenario.script(input.seed).faults)
   const isScript = hasScriptedFaults && card?.answer !== ""
@@ -155,7 +156,7 @@ export const renderRunPage = ({ result, card, load, site, broken }: RunExport, s
     subtitle: "",
     lead:
       question ||
-      `Does ${broken === undefined ? "every invariant" : `the invariant ${broken.invariant}`} hold in this run?`,
+      `Does ${counterexampleTo === undefined ? "every invariant" : `the invariant ${counterexampleTo}`} hold in this run?`,
     answer: "",
   }
   const parts: LayoutParts = {
@@ -168,7 +169,8 @@ export const renderRunPage = ({ result, card, load, site, broken }: RunExport, s
     more: broken === undefined ? "" : details("Full report", broken.report),
   }
   const explained = card && { story: storyOf(card, from, input.calmAt), outcome: headlineOf(card) }
-  const sent = { input: compactInput(scenario, input), saved: savedResultOf(result), from, about, load, ...explained }
+  const saved = savedResultOf(result)
+  const sent = { input: compactInput(scenario, input), saved, from, about, counterexampleTo, load, ...explained }
   return renderPage(parts, sentence(scenario.summary), sent, script)
 }
 

@@ -1,7 +1,7 @@
 /// <reference lib="dom" />
 /** Plays a `Film` from stop to stop. The simulation advances in slices between animation frames, so the page stays responsive. */
 import { clamp } from "#simulator/util"
-import type { CaptionStop, Film } from "#ui/film"
+import { type CaptionStop, type Film, rateToEnd } from "#ui/film"
 
 /** The events in one slice, and the milliseconds of simulation per frame: during playback, and while the user is waiting. */
 const eventsPerSlice = 500
@@ -19,14 +19,24 @@ export interface FilmScene {
   readonly film: Film
   /** The start of the time line. */
   readonly from: number
-  /** Playback pauses at each stop, and ends at the last one. Without stops, it ends at the violation, or when the faults end. */
+  /** Playback pauses at each stop, and ends at the last one. Without stops, it ends at the violation, or else when the faults end. */
   readonly stops: readonly CaptionStop[]
   /** A violation up to this time does not end playback, because the user has gone past it. */
   readonly after: number
 }
 
-const endOf = ({ film: { violation, input }, stops, after }: FilmScene): number =>
-  stops.at(-1)?.at ?? (violation !== undefined && violation.at > after ? violation.at : Math.max(after, input.calmAt))
+/** Whether a scene shows that a counterexample is fixed, which takes its whole run. */
+const playsToVerdict = ({ film, stops }: FilmScene): boolean =>
+  stops.length === 0 && film.counterexampleTo !== undefined && film.violation === undefined
+
+const endOf = (scene: FilmScene): number => {
+  const { film, stops, after } = scene
+  const { violation, input } = film
+  if (playsToVerdict(scene)) return film.now
+  return (
+    stops.at(-1)?.at ?? (violation !== undefined && violation.at > after ? violation.at : Math.max(after, input.calmAt))
+  )
+}
 
 /** Whether the end of a scene is known and simulated. */
 const isWhole = (scene: FilmScene): boolean => {
@@ -87,6 +97,7 @@ export class FilmPlayer {
   get rate(): number {
     if (this.#scene === undefined) return 1
     const { film, from, stops } = this.#scene
+    if (playsToVerdict(this.#scene)) return Math.max(film.pace, rateToEnd(this.#at, from, film.input.calmAt))
     const next = stops.find(({ at }) => at > this.#at)
     if (next?.seconds === undefined) return Math.max(film.pace, (this.end - from) / maxSeconds)
     // Stops that are only moments apart do not need seconds.

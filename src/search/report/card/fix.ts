@@ -5,10 +5,10 @@ import {
   addedInvariantsOf,
   applyConstraints,
   type CardLine,
-  endedWithoutVerdict,
   type Input,
   postponeInput,
   type RunResult,
+  replayOutcomeOf,
   resizeInput,
   resolveSetup,
   type Scenario,
@@ -111,11 +111,9 @@ const isKnownToViolate = (scenario: Scenario, input: Input, invariant: string): 
 const outcomeOf = (result: RunResult, invariant: string, ifItHolds: Outcome): Outcome => {
   const violations = violationsOf(result)
   if (violations.length > 0) return violations.includes(invariant) ? "fails" : "trades"
-  const own = result.invariants.find(({ name }) => name === invariant)
-  if (own?.verdict === "holds") return ifItHolds
-  const isIdle = own?.exercised === 0 && own.undecided === undefined && !endedWithoutVerdict(result)
-  const { unspecified } = declarationOf(result.scenario.system, resolveSetup(result.scenario, result.input).design)
-  return ifItHolds === "passes" && isIdle && !(invariant in unspecified) ? "avoids" : "unchecked"
+  const outcome = replayOutcomeOf(result, invariant)
+  if (outcome === "holds") return ifItHolds
+  return outcome === "avoided" && ifItHolds === "passes" ? "avoids" : "unchecked"
 }
 
 /**

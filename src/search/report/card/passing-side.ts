@@ -12,7 +12,7 @@
 
 import { type Entry, Kind } from "#simulator/kernel"
 import { spellDesign } from "#simulator/kit"
-import { entryFormatter, mentionsOperation } from "#simulator/run"
+import { asReplay, conclusionOf, entryFormatter, mentionsOperation } from "#simulator/run"
 import { deepEqual } from "#simulator/util"
 import type { ReportRow } from "../analysis/diagram-rows.ts"
 import type { ViolatedInvariant } from "../analysis/happened-before.ts"
@@ -44,9 +44,6 @@ interface Comparison {
 }
 
 const tagOf = ({ value }: Entry): unknown => Object(value)._tag
-
-export const holdsIn = ({ result }: Traced, invariant: string): boolean =>
-  result.invariants.some(({ name, verdict }) => name === invariant && verdict === "holds")
 
 /** The facts and the deliveries in which any of the `nodes` takes part. Those of final checks do not count. */
 const actionsOf = (run: Traced, nodes: readonly string[], isShown: (fact: Entry) => boolean): readonly Action[] => {
@@ -192,9 +189,10 @@ const withMark = (row: CardRow, mechanism: readonly number[], keyEvents: readonl
   return isAmong(keyEvents) ? { ...row, rank: -1 } : row
 }
 
-/** With the fix, the run may no longer exercise the invariant, which then does not hold. */
+/** With the fix, the run may no longer exercise the invariant, which then gets no check mark. */
 const verdictRow = (fixed: Traced, invariant: string, { entry, at }: Pick<ReportRow, "entry" | "at">): CardRow => {
-  const text = holdsIn(fixed, invariant) ? `${invariant} holds` : "no invariant is violated"
+  const { outcome, clause } = conclusionOf(asReplay(fixed.result, invariant))
+  const text = outcome === "holds" ? clause : "the violation is gone, with nothing left to check"
   return { entry, at, drawn: "broken", node: "", text, tone: "ok", rank: 0 }
 }
 

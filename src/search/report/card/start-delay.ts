@@ -3,7 +3,7 @@
  * That changes the input, so further reruns make sure that the delay is not what ends the violation.
  */
 
-import { postponeAfterStart } from "#search"
+import { postponeAfterStart, startDelayOf } from "#search"
 import { DefinitionError } from "#simulator/kit"
 import { firstCallOf, type Input, postponeInput, readyAt, type Scenario } from "#simulator/run"
 import type { Interruptible } from "#simulator/util"
@@ -14,10 +14,9 @@ import type { Rerunner } from "./rerunner.ts"
  * the point of the input, so it stays as early as it was.
  */
 export const neededDelay = (scenario: Scenario, input: Input, changed: Input): number => {
-  if (input.operations.length === 0) return 0
   try {
-    const missing = readyAt(scenario, changed) - firstCallOf(input)
-    if (missing <= 0) return 0
+    const missing = startDelayOf(scenario, changed)
+    if (missing === 0) return 0
     const alreadyMissing = Math.max(0, readyAt(scenario, input) - firstCallOf(input))
     return Math.max(0, missing - alreadyMissing)
   } catch (error) {

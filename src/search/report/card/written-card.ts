@@ -3,6 +3,7 @@
 import * as Result from "effect/Result"
 import { assert, type Design, spellDesign } from "#simulator/kit"
 import {
+  asReplay,
   type Card,
   type CardLine,
   type CardSpec,
@@ -88,8 +89,7 @@ export function* writtenCard(
   const isViolated = analysis !== undefined
   const tried = isViolated ? triedLines(analysis.others, analysis.fix) : []
   const before = problem.result.verdict
-  // The analysis has confirmed that its fix keeps the invariant, even if another one gets no verdict.
-  const after = isViolated && fixed.result.verdict === "unknown" ? "holds" : fixed.result.verdict
+  const after = asReplay(fixed.result, analysis?.violated.name).verdict
   return {
     scenario: scenario.name,
     concept: spec.concept,

@@ -1,0 +1,97 @@
+/** A page confirms a fix in the words of the other interfaces. The tests read the text that is visible. */
+import { mkdtempSync, rmSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import { afterAll, beforeAll, describe, expect, it } from "vitest"
+import { conclusionOf } from "#simulator/run"
+import { runCliInline } from "../cli/run-cli.ts"
+import { designFlags, fixedRunOf, sample } from "../search/confirmed-fix.fixtures.ts"
+import { type Browser, chromium, openBrowser, type Page } from "./browser.ts"
+import { byId, expectFit, nodeOf } from "./page-checks.ts"
+
+describe.skipIf(chromium === undefined)("a page", () => {
+  const folder = mkdtempSync(join(tmpdir(), "snowglobe-fix-page-"))
+  let browser: Browser
+  beforeAll(async () => {
+    browser = await openBrowser()
+  })
+  afterAll(async () => {
+    await browser[Symbol.asyncDispose]()
+    rmSync(folder, { recursive: true })
+  })
+
+  let pages = 0
+  const save = async (...args: readonly string[]) => {
+    const file = join(folder, `${++pages}.html`)
+    await runCliInline(...args, "--save", file)
+    const page = await browser.open(file, true)
+    await page.until(`${byId("replay")}?.dataset.digest !== undefined`)
+    return page
+  }
+  const textOf = async (page: Page, id: string) => String(await page.evaluate(`${byId(id)}.innerText`))
+  const untilReads = (page: Page, id: string, text: string) =>
+    page.until(`${byId(id)}.innerText.includes(${JSON.stringify(text)})`)
+  const choose = async (page: Page, choice: string, value: string) => {
+    await page.tap(byId("open-designs"))
+    await page.tap(`document.querySelector('[data-choice="${choice}"][data-value="${value}"]')`)
+  }
+  /** Presses the button beside the caption until it offers the fix, and then once more. */
+  const playFix = async (page: Page) => {
+    for (let label = ""; label !== "Play the fix"; ) {
+      await page.until(`!${byId("action")}.hidden`)
+      label = await textOf(page, "action")
+      await page.tap(byId("action"))
+    }
+  }
+
+  it.each(sample)("confirms the design that fixes a counterexample of $name", async ({ get }) => {
+    const stored = get()
+    const { headline, details } = conclusionOf(fixedRunOf(stored))
+    const page = await save("replay", stored.token)
+    for (const [choice, value] of Object.entries(stored.fix)) await choose(page, choice, value)
+    await untilReads(page, "headline", headline)
+    expect(await textOf(page, "headline")).toContain(details.join(" "))
+    expect(await textOf(page, "caption")).toContain(`snowglobe shake ${stored.scenario.name} --design`)
+    const command = await textOf(page, "replay")
+    const { code, out } = await runCliInline(...command.split(" ").slice(2))
+    // The token of a long script does not fit, because a page cannot compress it.
+    expect([code, out.includes(command.includes(" replay ") ? headline : "✔ holds after")]).toEqual([0, true])
+    expect(page.problems()).toEqual([])
+  })
+
+  it("plays a fix until its call has returned, and ends with its own verdict", async () => {
+    const page = await save("shake", "replication/storm", "--design", "ack=local")
+    await playFix(page)
+    await untilReads(page, "headline", "✔ acknowledged-writes-survive holds")
+    expect(await textOf(page, "headline")).not.toContain("lost")
+    expect(await textOf(page, "time")).toContain("1.1")
+    await expectFit(page, ["#caption"])
+
+    await choose(page, "ack", "memory")
+    await untilReads(page, "headline", "lost")
+  })
+
+  it("ends the fix of a script with its verdict, above the words of its card", async () => {
+    const page = await save("run", "replication/lost-write")
+    await playFix(page)
+    await untilReads(page, "headline", "✔ acknowledged-writes-survive holds")
+    expect(await textOf(page, "caption")).toContain("Price")
+  })
+
+  it("keeps the verdict of a fixed run that a command has saved", async () => {
+    const stored = sample[1]?.get() ?? expect.fail()
+    const page = await save("replay", stored.token, ...designFlags(stored))
+    await page.tap(byId("play"))
+    await untilReads(page, "headline", conclusionOf(fixedRunOf(stored)).headline)
+    expect(await page.evaluate(`${byId("warning")}.hidden`)).toBe(true)
+  })
+
+  it("says what held and what was not checked in a run with the reader's own fault", async () => {
+    const page = await save("run", "cluster")
+    await page.tap(nodeOf("us-west"))
+    await untilReads(page, "headline", "invariants hold")
+    const { out } = await runCliInline(...(await textOf(page, "replay")).split(" ").slice(2))
+    const [, held, unchecked] = /(\d+ invariants hold)\n.*never checked: ([\w-]+)/.exec(out) ?? expect.fail(out)
+    expect(await textOf(page, "headline")).toMatch(new RegExp(`${held}[^]*did not check ${unchecked}`))
+  })
+})

@@ -1,0 +1,89 @@
+/** The words for the verdict of a finished run, which the commands, the tests, the terminal UI and the pages share. */
+import { listed, plural } from "#simulator/text"
+import { type ReplayOutcome, replayOutcomeOf } from "../counterexample.ts"
+import { endedWithoutVerdict, firstViolated, type RunResult } from "../result.ts"
+import { textSanitizer } from "./format-entry.ts"
+import { withNamesOf } from "./operation-names.ts"
+
+export interface Conclusion {
+  readonly outcome: ReplayOutcome
+  /** The verdict in a few words, such as `linearizable holds`. */
+  readonly clause: string
+  /** The same, after the sign of the outcome. */
+  readonly headline: string
+  /** Sentences that say what the run has shown, and what it has not. */
+  readonly details: readonly string[]
+}
+
+/** Only an invariant that was checked gets a check mark. */
+export const outcomeSigns = { holds: "✔", avoided: "○", violated: "✗", unknown: "?" } as const
+
+/** A sentence names at most this many invariants. */
+const maxNames = 4
+
+/** The clause for some invariants that hold, such as `1 invariant holds`. */
+export const formatHolding = (count: number): string =>
+  `${plural(count, "invariant")} ${count === 1 ? "holds" : "hold"}`
+
+/** Why a run may hide a violation, if it may. */
+const whyIncomplete = (result: RunResult): string | undefined => {
+  if (result.outcome === "stopped") return "The run was stopped before its end."
+  if (endedWithoutVerdict(result)) return `The run has ended in an error: ${result.defect ?? result.outcome}.`
+  const open = result.invariants.find(({ undecided }) => undecided !== undefined)
+  return open && `The run could not decide ${open.name}: ${open.undecided}.`
+}
+
+/** Why a complete replay says nothing about its invariant. */
+const whyUnchecked = ({ scenario: { system }, invariants }: RunResult, invariant: string): string => {
+  const own = invariants.find(({ name }) => name === invariant)
+  if (own !== undefined)
+    return `The invariant was ${own.skipped ? `not checked: ${own.skipped}` : (own.waits ?? "not checked")}.`
+  return system.invariants.some(({ name }) => name === invariant)
+    ? "This design does not promise the invariant, so the run has not checked it."
+    : `${system.name} has no invariant of that name. If it was renamed, record the counterexample again.`
+}
+
+/** A system that serves no client violates few invariants, so a pass must mention it. */
+const noSuccessSentence = ({ calls: { started, succeeded } }: RunResult): readonly string[] =>
+  started > 0 && succeeded === 0 ? [`No call succeeded (${started} ${started === 1 ? "was" : "were"} made).`] : []
+
+const conclusion = (outcome: ReplayOutcome, clause: string, details: readonly string[]): Conclusion => ({
+  outcome,
+  clause,
+  headline: `${outcomeSigns[outcome]} ${clause}`,
+  details,
+})
+
+const ofReplay = (result: RunResult, invariant: string): Conclusion => {
+  if (result.verdict === "unknown")
+    return conclusion("unknown", `${invariant} is unknown`, [whyIncomplete(result) ?? whyUnchecked(result, invariant)])
+  const calls = noSuccessSentence(result)
+  return replayOutcomeOf(result, invariant) === "holds"
+    ? conclusion("holds", `${invariant} holds`, ["The violation is gone.", ...calls])
+    : conclusion("avoided", `${invariant} had nothing to check`, ["The violation is gone.", ...calls])
+}
+
+const ofOrdinaryRun = (result: RunResult): Conclusion => {
+  const { verdict, invariants } = result
+  const unchecked = invariants.flatMap(({ name, verdict }) => (verdict === "unknown" ? name : []))
+  const held = invariants.length - unchecked.length
+  const clause = held === 0 ? "no invariant is violated" : formatHolding(held)
+  const more = unchecked.length - maxNames
+  const names = more > 1 ? [...unchecked.slice(0, maxNames), `${more} more`] : unchecked
+  const incomplete = whyIncomplete(result)
+  const notChecked = unchecked.length === 0 ? [] : [`The run did not check ${listed(names)}.`]
+  const details = incomplete === undefined ? notChecked : [incomplete]
+  return conclusion(verdict, verdict === "unknown" ? `unknown: ${clause}` : clause, details)
+}
+
+/** What a finished run has shown. The replay of a counterexample is about its invariant, and any other run is about all of them. */
+export const conclusionOf = (result: RunResult): Conclusion => {
+  const { input, counterexampleTo } = result
+  const violated = firstViolated(result)
+  if (violated !== undefined) return conclusion("violated", `${violated.name} is violated`, [])
+  const words = counterexampleTo === undefined ? ofOrdinaryRun(result) : ofReplay(result, counterexampleTo)
+  return { ...words, details: withNamesOf(input, words.details.map(textSanitizer(input))) }
+}
+
+/** A conclusion as one paragraph. */
+export const formatConclusion = ({ headline, details }: Conclusion): string => [`${headline}.`, ...details].join(" ")
