@@ -31,6 +31,7 @@ describe.skipIf(findPostgres() === undefined)("a Postgres node", () => {
       queue: [[0, 1, 2], 1],
       text: [true, true, true, "alice Bob Émile zoe"],
       defaults: [true, true, true],
+      parameters: [true, true, true, true],
       cursor: ["ok", "lost"],
       validTimeouts: ["ok"],
       invalidTimeouts: ["22023", "22023", "22023", "22023"],
@@ -164,22 +165,10 @@ describe.skipIf(findPostgres() === undefined)("a Postgres node", () => {
     expect(await outsidePromises(() => [0, 1, 2, 3, 4, 5, 6, 7].some(delaysCommit))).toBe(true)
   })
 
-  it.each([
-    ["realTime", "'now'"],
-    ["realDay", "'tomorrow'"],
-    ["sql: SELECT FROM stamps WHERE at < 'NOW()'", "'NOW()'"],
-    ["defaults", undefined],
-  ])("warns if a request may read the real clock: %s", async (probe, literal) => {
-    const { warnings } = await simulate(probing([probe]))
-    expect(warnings).toEqual(
-      literal === undefined ? [] : [expect.stringContaining(`may read the real clock for the string ${literal}.`)],
-    )
-  })
-
   it("names the likely cause of a run that does not repeat", async () => {
-    const scenario = probing(["realTime"])
+    const scenario = probing(["sql: SELECT pg_conf_load_time()::text"])
     expect(await outsidePromises(() => determinismCheck(scenario, scenario.script(1))())).toBe(false)
-    expect(formatNondeterminism(scenario)).toContain("`'now'` in SQL is the likely cause")
+    expect(formatNondeterminism(scenario)).toContain("`pg_conf_load_time` in SQL is the likely cause")
   })
 
   it.each([

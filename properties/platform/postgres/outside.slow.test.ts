@@ -101,6 +101,16 @@ describe.skipIf(findPostgres() === undefined)("beside a real database", () => {
       expect(written).not.toHaveBeenCalled()
     })
 
+    it("leaves other variables alone", async () => {
+      const others = { DB_IMPORT: "yes", DB_SERVER_VERSION: "15", REDIS_DB_HOST: "cache", API_URL: "https://api" }
+      stubEnv(others)
+      const setup = (url: string) => {
+        expect(process.env).toMatchObject(others)
+        shell(`"$0" "${url}" -c "$1"`)
+      }
+      expect(await usersAfter(setup)).toEqual(["migrated"])
+    })
+
     it("names the redirected variables if it fails", async () => {
       stubEnv({ SOURCE_URL: real.url })
       await expect(usersAfter((url) => copy(process.env.SOURCE_URL, url))).rejects.toThrow(

@@ -68,7 +68,7 @@ describe.skipIf(findPostgres() === undefined)("a dump", () => {
 
   it("is restored with its data, owners, grants and settings", async () => {
     const calls = [
-      "postgres://anybody@db/x SELECT body FROM notes ORDER BY id",
+      "postgres://postgres@db/shop SELECT body FROM notes ORDER BY id",
       "sql: SELECT id, current_setting('work_mem'), text() FROM notes",
       "sql: DELETE FROM notes",
     ] as const
@@ -97,12 +97,12 @@ describe.skipIf(findPostgres() === undefined)("a client", () => {
         "shop",
         true,
       ],
-      "postgres://reader@db/a?sslmode=require SELECT table_catalog FROM information_schema.tables LIMIT 1": ["a"],
-      "postgres://app@db SELECT datname FROM pg_stat_activity WHERE pid = pg_backend_pid()": ["app"],
+      "postgres://reader@db/shop?sslmode=require SELECT table_catalog FROM information_schema.tables LIMIT 1": ["shop"],
+      "postgres://shop@db SELECT datname FROM pg_stat_activity WHERE pid = pg_backend_pid()": ["shop"],
       "postgres://db/postgres?user=app SELECT 1 FROM pg_catalog.pg_database WHERE datname = 'sought'": [1],
       [`sql: CREATE DATABASE "New" OWNER app; CREATE DATABASE shop; GRANT ALL ON DATABASE "New" TO reader;
         SELECT string_agg(datname, ' ' ORDER BY datname) FROM pg_database WHERE NOT datistemplate`]: [
-        "New a app postgres shop sought",
+        "New postgres shop sought",
       ],
     }
     const result = await simulate(probing(Object.keys(answers) as [string]))

@@ -36,6 +36,9 @@ const { connect } = Socket.prototype
 
 const replacements: readonly Replacement[] = [
   [Date, "now", () => epochMillis],
+  [performance, "now", () => 1000],
+  [process.hrtime, "bigint", () => 1_000_000_000n],
+  [process, "hrtime", (start?: unknown) => [start === undefined ? 1 : 0, 0]],
   [Math, "random", () => fraction("random")],
   [crypto, "randomBytes", (size: number) => bytesFor("bytes", size)],
   [crypto, "randomFillSync", fill],

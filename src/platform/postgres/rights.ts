@@ -46,7 +46,7 @@ const disableExtensions = `
   update pg_foreign_data_wrapper set fdwhandler = 0 where fdwhandler <> 0;
   update pg_subscription set subconninfo = 'host=/dev/null';
   update pg_proc set prolang = (select oid from pg_language where lanname = 'plpgsql'), probin = null,
-    prosrc = format($body$begin ${refusing("outside", "%L")} end$body$, proname || '()')
+    prosrc = format($body$begin ${refusing("%L")} end$body$, proname || '()')
     where probin ~ '${reachingLibraries}' and proname !~ '_validator$'
       or prolang in (select oid from pg_language where lanispl and not lanpltrusted);`
 

@@ -64,7 +64,7 @@ const addressFor = (value: string, target: Target): string | undefined => {
 
 /** Matches a variable with one part of an address, such as `PGPORT` or `TEST_DB_HOST`. */
 const partOfAddress =
-  /^(?!.*(?:REDIS|MONGO|MYSQL|MARIA))(?<family>(?:\w*_)?(?:PG|POSTGRES(?:QL)?|DB|DATABASE|SQL|RDS|TYPEORM)(?:_\w+?)??_*)(?<part>HOST(?:NAME|ADDR)?|SERVER|PORT|PASS(?:WORD)?|SSL_?(?:MODE)?)(?<suffix>_\w+)?$/i
+  /^(?!.*(?:REDIS|MONGO|MYSQL|MARIA))(?<family>(?:\w*_)?(?:PG|POSTGRES(?:QL)?|DB|DATABASE|SQL|RDS|TYPEORM)(?:_\w+_|_*))(?<part>HOST(?:NAME|ADDR)?|SERVER$|PORT|PASS(?:WORD)?|SSL_?(?:MODE)?)(?<suffix>_\w+)?$/i
 
 /**
  * The replacement for such a variable. Without a variable for the port, the host becomes the folder of the socket, because a tool

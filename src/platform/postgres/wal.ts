@@ -32,10 +32,10 @@ const segmentAt = (timeline: number, offset: number): string =>
 
 const numberOf = (server: PostgresServer, expression: string): number => Number(server.query(`select ${expression}`)[0])
 
-const snapshotOf = (server: PostgresServer): string => server.query("select pg_current_snapshot()")[0] as string
+export const snapshotOf = (server: PostgresServer): string => server.query("select pg_current_snapshot()")[0] as string
 
 /** Counts the transactions that have committed since a snapshot. */
-const committedSince = (snapshot: string): string => `count(*)
+export const committedSince = (snapshot: string): string => `count(*)
   from generate_series(pg_snapshot_xmin('${snapshot}')::text::bigint, pg_snapshot_xmax(pg_current_snapshot())::text::bigint - 1) id
   where not pg_visible_in_snapshot(id::text::xid8, '${snapshot}') and pg_xact_status(id::text::xid8) = 'committed'`
 

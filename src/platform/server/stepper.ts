@@ -63,6 +63,12 @@ export class Stepper {
     this.#process.simulation.sandbox.addServerGap({ name, instead, site: "" }, message)
   }
 
+  /** Ends the run without a verdict, because it depends on something that is not simulated. */
+  endRun({ name, instead }: { readonly name: string; readonly instead: string }): void {
+    const { simulation, node } = this.#process
+    simulation.sandbox.escaped(name, instead, "", node)
+  }
+
   /** Runs a task under `cause` now. */
   under(cause: Cause, task: () => void): void {
     const { simulation } = this.#process
