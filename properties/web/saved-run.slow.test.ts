@@ -2,7 +2,7 @@
 import { existsSync, readFileSync, rmSync } from "node:fs"
 import { join } from "node:path"
 import { gunzipSync } from "node:zlib"
-import { afterAll, beforeAll, describe, expect, it } from "vitest"
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest"
 import { simulate } from "#search/testing"
 import { tokenOfRun } from "#simulator/run"
 import { scenarioNamed } from "#systems"
@@ -71,8 +71,24 @@ describe("the code in a page", () => {
 
   it("includes the imports of a user's system, and the note says so", () => {
     const { err } = saveSystem({ first: 'import config from "./index.js"', rule: "config.apiKey !== undefined" })
-    expect(err).toMatch(/'run.html' contains the source code of .*own.ts', with all imported files$/)
+    expect(err).toMatch(/'run.html' contains your files 'config.json', 'index.js', 'own.ts'$/)
     expect(unpackedScript().includes(secret)).toBe(true)
+  })
+
+  it("leaves out the exports that the run does not need, and the files that only they import", () => {
+    const first = `import data from "./config.json" with { type: "json" }
+      export const unused = () => data.apiKey
+      export const other = defineSystem({ name: "other", description: String("${secret}"), nodes: { a: Effect.never }, invariants: {} })`
+    expect(saveSystem({ first }).err).toMatch(/'run.html' contains your file 'own.ts'$/)
+    expect(unpackedScript().includes(secret)).toBe(false)
+  })
+
+  it("never has the value of a secret variable", () => {
+    writeFiles(folder, { ".env": `API_KEY=${secret}` })
+    onTestFinished(() => rmSync(join(folder, ".env")))
+    const { err } = saveSystem({ first: 'import config from "./index.js"', rule: "config.apiKey !== undefined" })
+    expect(err).toContain("cannot write 'run.html': config.json has the secret $API_KEY")
+    expect(existsSync(file)).toBe(false)
   })
 
   it.each([

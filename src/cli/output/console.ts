@@ -1,7 +1,7 @@
-/** Everything that a command prints passes through here, so control characters from outside never reach the terminal. */
+/** Everything that a command prints passes through here, so secrets and control characters from outside never reach the terminal. */
 import * as Console from "effect/Console"
 import { asciiOnly } from "#simulator/run"
-import { escapeControls, escapeLogCommands, wrapOutput } from "#simulator/text"
+import { escapeControls, escapeLogCommands, mask, noteEnvironment, wrapOutput } from "#simulator/text"
 
 /** Text with our own escape sequences, such as colours. Whatever it quotes must already be free of control characters. */
 export class Styled {
@@ -23,7 +23,7 @@ export const setAscii = (ascii: boolean): void => {
 export const inCharset = (text: string): string => (isAscii ? asciiOnly([text]).join("") : text)
 
 const toSafeText = (values: unknown): string =>
-  inCharset(values instanceof Styled ? values.text : escapeControls(String(values)))
+  inCharset(values instanceof Styled ? mask(values.text) : escapeControls(String(values)))
 
 /**
  * A terminal would break a long line inside a word. A file or a pipe has no width, and JSON must stay valid. Wrapping comes first, because
@@ -40,7 +40,12 @@ export const wrappingConsole = (console: Console.Console, toText: (value: unknow
 })
 
 /** A console that also escapes control characters in everything except `Styled` text. */
-export const escapingConsole = (console: Console.Console): Console.Console => wrappingConsole(console, toSafeText)
+export const escapingConsole = (console: Console.Console): Console.Console =>
+  wrappingConsole(console, (value) => {
+    // The error of a file that fails to load may have a secret that the file has just added.
+    noteEnvironment()
+    return toSafeText(value)
+  })
 
 /** Prints lines of which some are styled. */
 export const printLines = (lines: readonly (string | Styled)[]) =>

@@ -11,6 +11,7 @@ import {
   textSanitizer,
   tokenCommand,
   tokenOfRun,
+  whyUnsavable,
   withNamesOf,
 } from "#simulator/run"
 import { formatSeconds } from "#simulator/text"
@@ -34,8 +35,10 @@ export const formatResult = (result: RunResult): string => {
 
 const formatReplay = (result: RunResult, load: readonly string[]): string => {
   const token = tokenOfRun(result)
-  if (token === undefined) return "This run is too long for a token. Pass --save FILE next time to record it."
-  return `replay  ${tokenCommand(token, load)}`
+  if (token !== undefined) return `replay  ${tokenCommand(token, load)}`
+  const unsavable = whyUnsavable(result.input)
+  if (unsavable !== undefined) return `This run has no token, because ${unsavable}.`
+  return "This run is too long for a token. Pass --save FILE next time to record it."
 }
 
 /** The violation of a run, or else its conclusion. */

@@ -2,6 +2,7 @@
  * A program that uses something that is not simulated gets an ordinary error, and often has a fallback. If its process dies of that
  * error instead, the run ends without a verdict, because that is a gap of the simulation and no defect of the program.
  */
+import { mask } from "#simulator/kit"
 import { type Gap, type Process, refuse } from "#simulator/world"
 import type { OperatingSystem } from "./os.ts"
 import type { FileCode } from "./project.ts"
@@ -122,4 +123,6 @@ export class Gaps {
 }
 
 const quote = (error: unknown): string =>
-  (messagesIn(error).find(Boolean) ?? "an error without a message").replace(/\s+/g, " ").slice(0, maxQuotedLength)
+  mask(messagesIn(error).find(Boolean) ?? "an error without a message")
+    .replace(/\s+/g, " ")
+    .slice(0, maxQuotedLength)

@@ -4,9 +4,12 @@
  * A file or directory is copied from the host when a program first reaches it, and is then durable like any other. Only names and
  * contents are copied, so a run does not depend on the host's timestamps, permissions or inode numbers. Nothing is copied back.
  */
+
 import { hash } from "node:crypto"
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from "node:fs"
-import { join } from "node:path"
+import { basename, join } from "node:path"
+import { parseEnv } from "node:util"
+import { isEnvFile, noteVariables } from "#simulator/kit"
 import {
   addHostFile,
   Directory,
@@ -38,6 +41,7 @@ export const deploymentOf = (given: string): Deployment => {
 export const readHostFile = (file: string, path: string): Buffer => {
   const bytes = readFileSync(file)
   addHostFile({ file, isInProject: path.startsWith("/app/"), hash: hash("sha256", bytes) })
+  if (isEnvFile(basename(path))) noteVariables(parseEnv(String(bytes)))
   return bytes
 }
 

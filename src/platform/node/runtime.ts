@@ -4,12 +4,14 @@
  * The sandbox already simulates time, timers and randomness. A function that is not replaced here is still wrapped by the sandbox,
  * which refuses it if it would reach the host.
  */
+
 import { AsyncResource, createHook, type HookCallbacks } from "node:async_hooks"
 import { EventEmitter } from "node:events"
 import { isBuiltin } from "node:module"
 import { constants } from "node:os"
 import { Readable, Writable } from "node:stream"
 import { parseEnv } from "node:util"
+import { noteVariables } from "#simulator/kit"
 import {
   type Gap,
   makeGlobalPerProcess,
@@ -192,6 +194,13 @@ export interface Launch {
   readonly args: readonly string[]
 }
 
+/** A program that changes a variable has usually read it from an env file, as dotenv does. */
+const setVariable = (variables: Record<string, string>, name: string, value: unknown): boolean => {
+  const text = String(value)
+  if (typeof name === "string" && variables[name] !== text) noteVariables({ [name]: text })
+  return Reflect.set(variables, name, text)
+}
+
 export class Runtime implements NodeRuntime {
   readonly os: OperatingSystem
   readonly startedAt: number
@@ -232,7 +241,7 @@ export class Runtime implements NodeRuntime {
     this.startedAt = pid === 1 ? startedAt : clock.elapsed(simulation.now)
     const processes = os.state(processTable, "node").set(pid, this)
     os.closers.add(() => processes.delete(pid))
-    this.env = new Proxy({ ...env }, { set: (variables, name, value) => Reflect.set(variables, name, String(value)) })
+    this.env = new Proxy({ ...env }, { set: setVariable })
     this.#onExit = onExit
     this.gaps = new Gaps(os.incarnation)
     const stdin = Object.assign(new Readable({ read: () => void stdin.push(null) }), { fd: 0 })

@@ -3,16 +3,15 @@
  * not lose its result. The commands and `holds` use these functions. `reportOf` and `formatReport` throw, so that tests notice a defect.
  */
 
-import { type RunResult, replayCommand, textSanitizer, withLoadFlags } from "#simulator/run"
+import { type RunResult, replayCommand, textSanitizer, whyUnsavable, withLoadFlags, withoutToken } from "#simulator/run"
 import { violationOf } from "./card/analysis.ts"
 import type { Finding } from "./finding.ts"
 import { formatReport, type ReportOptions, styled } from "./format.ts"
 import { type Report, reportOf, withLoadFlagsInReport } from "./report.ts"
 import { type FormatOptions, formatRun, verdictLines } from "./run-timeline.ts"
-import { withoutToken } from "./text/sections.ts"
 
 /** What is known about a violation without any analysis. */
-interface BareVerdict extends Pick<Report, "scenario" | "invariant" | "because" | "replay"> {
+interface BareVerdict extends Pick<Report, "scenario" | "invariant" | "because" | "replay" | "unsavable"> {
   /** The error that has prevented the report. */
   readonly failure: string
   readonly card?: undefined
@@ -39,7 +38,14 @@ export const reportOrVerdictOf = (
     // Without a violation, there is no verdict to keep.
     if (violated === undefined) throw error
     const because = textSanitizer(input)(violated.violation.because)
-    const verdict = { scenario: scenario.name, invariant, because, failure: String(error) }
+    const unsavable = whyUnsavable(input)
+    const verdict = {
+      scenario: scenario.name,
+      invariant,
+      because,
+      failure: String(error),
+      ...(unsavable && { unsavable }),
+    }
     const replay = replayCommand(result, invariant)
     return replay === undefined ? verdict : { ...verdict, replay: withLoadFlags(replay, load) }
   }
@@ -52,7 +58,7 @@ export const formatReportOrVerdict = (report: ReportOrVerdict, options: ReportOp
       `✗ ${report.invariant} is violated in ${report.scenario}`,
       `  ${report.because}`,
       ` WARNING  The report could not be drawn: ${failure}`,
-      `replay  ${report.replay ?? withoutToken}`,
+      `replay  ${report.replay ?? withoutToken(report.unsavable)}`,
     ]
     return styled(lines, options)
   }

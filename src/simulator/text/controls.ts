@@ -1,4 +1,8 @@
-/** Escapes control characters, so that text from tokens, files and loaded systems cannot send commands to a terminal or to CI. */
+/**
+ * Escapes control characters, so that text from tokens, files and loaded systems cannot send commands to a terminal or to CI. All text
+ * for people passes through here, so its secrets are masked too.
+ */
+import { mask, maskPasswords } from "./secrets.ts"
 
 /** C0, DEL, C1, lone surrogates, the Unicode line separators, and the characters that change the direction of text. */
 const controls = /[\p{Cc}\p{Cs}\p{Bidi_Control}\u2028\u2029]/gu
@@ -15,7 +19,7 @@ const symbolOf = (char: string): string => {
  *
  * @example printable("a\n\u001b[2J") // "a⏎␛[2J"
  */
-export const printable = (line: string): string => line.replace(controls, symbolOf)
+export const printable = (line: string): string => mask(line).replace(controls, symbolOf)
 
 const jsonEscapeOf = (char: string): string => `\\u${char.charCodeAt(0).toString(16).padStart(4, "0")}`
 
@@ -32,10 +36,10 @@ export const escapeLogCommands = (text: string): string => text.replace(logComma
  * @example escapeControls("a\n\u009b") // "a\n\\u009b"
  */
 export const escapeControls = (text: string): string =>
-  escapeLogCommands(text.replace(controls, (char) => (char === "\n" ? char : jsonEscapeOf(char))))
+  escapeLogCommands(mask(text).replace(controls, (char) => (char === "\n" ? char : jsonEscapeOf(char))))
 
-/** Quotes untrusted text for a one-line message: replaces control characters, and truncates it to 80 characters. */
+/** Quotes untrusted text for a one-line message: replaces control characters and passwords, and truncates it to 80 characters. */
 export const quote = (text: string): string => {
-  const flat = text.replace(/[\p{C}\p{Z}]+/gu, " ")
+  const flat = maskPasswords(text).replace(/[\p{C}\p{Z}]+/gu, " ")
   return `'${flat.length > 80 ? `${flat.slice(0, 79)}…` : flat}'`
 }

@@ -1,9 +1,11 @@
-/** Text for people: free of control characters, measured in terminal columns, and in correct English. */
+/** Text for people: free of control characters and secrets, measured in terminal columns, and in correct English. */
 
 export { commandLine, commandPattern, flag, isCommand, launcher, settingFlags, withArguments } from "./command.ts"
 export { escapeControls, escapeLogCommands, printable, quote } from "./controls.ts"
 export { firstFew, formatTag, listed, plural } from "./english.ts"
 export { beside, fillLines, wrap, wrapHard, wrapOutput } from "./layout.ts"
 export { formatInteger, formatMillis, formatSeconds } from "./numbers.ts"
+export { isEnvFile } from "./secret-variables.ts"
+export { mask, maskData, maskPasswords, noteEnvironment, noteVariables, secretIn } from "./secrets.ts"
 export { closestName, formatUnknownName } from "./suggestions.ts"
 export { cellsOf, cut, padEnd, widthOf, writeCells } from "./width.ts"

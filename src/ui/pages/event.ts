@@ -12,7 +12,7 @@ import {
   traceOperation,
   withNamesOf,
 } from "#simulator/run"
-import { formatMillis, formatSeconds } from "#simulator/text"
+import { formatMillis, formatSeconds, maskData } from "#simulator/text"
 import type { DetailPage } from "../controls/overlays.ts"
 import { formatActor } from "../controls/trace-list.ts"
 import type { StyledLine } from "../scene.ts"
@@ -92,7 +92,7 @@ export const eventPage = ({ describable: run, index: end }: Session, describe: D
     ...(operation === undefined ? [] : [...operationLines(run, operation, describe, index), ""]),
     ...(value === undefined
       ? []
-      : [heading("recorded data"), ...JSON.stringify(event.value, undefined, 2).split("\n")]),
+      : [heading("recorded data"), ...JSON.stringify(maskData(event.value), undefined, 2).split("\n")]),
   ]
   return { title: `event ${event.index + 1} of ${trace.length}`, lines }
 }

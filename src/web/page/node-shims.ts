@@ -134,6 +134,7 @@ export const [existsSync, realpathSync, rmSync, statSync] = Array<typeof refused
 export const [accessSync, lstatSync, readlinkSync, dirname, resolve, sync] = Array<typeof refused>(6).fill(refused)
 export const [join, basename, relative, fileURLToPath, pathToFileURL, serialize, spawnSync] =
   Array<typeof refused>(7).fill(refused)
+export const parseEnv = refused
 export const constants = {}
 export const promiseHooks = { createHook: () => () => {} }
 export const createRequire = () => () => ({})

@@ -12,6 +12,7 @@ import {
   resolveSetup,
   toSeconds,
 } from "#simulator/run"
+import { maskData } from "#simulator/text"
 import type { Interruptible } from "#simulator/util"
 import type { Analysis } from "./analysis.ts"
 import { stepLines } from "./default-card.ts"
@@ -90,7 +91,7 @@ export function* writtenCard(
   const tried = isViolated ? triedLines(analysis.others, analysis.fix) : []
   const before = problem.result.verdict
   const after = asReplay(fixed.result, analysis?.violated.name).verdict
-  return {
+  return maskData({
     scenario: scenario.name,
     concept: spec.concept,
     hook: spec.hook,
@@ -116,7 +117,7 @@ export function* writtenCard(
       views: withSameScale(right, left),
       lines: fixLines(isViolated ? "Fix" : "Change", fix, price, tried, spec),
     },
-  }
+  })
 }
 
 /**
@@ -133,7 +134,7 @@ export const withWrittenFix = (
   const [ownFix, ...tried] = card.fix.lines
   assert(ownFix !== undefined, "the fix of a default card starts with its Fix line")
   const scriptPrice = script.fix.lines.find(({ label }) => label === "Price")?.text
-  const written = Result.try(() => spec.text(problem, fixed, { subjects: subjects.map(({ id }) => id) }))
+  const written = Result.try(() => maskData(spec.text(problem, fixed, { subjects: subjects.map(({ id }) => id) })))
   if (Result.isFailure(written) && scriptPrice === undefined) return card
   const { fix, price } = Result.getOrElse(written, () => ({
     fix: ownFix.text,

@@ -2,7 +2,7 @@
 
 import { operationName } from "#simulator/consistency"
 import { formatFault, formatTime, type Operation, type RunResult, resolveSetup } from "#simulator/run"
-import { plural } from "#simulator/text"
+import { maskData, plural } from "#simulator/text"
 
 type Settings = Readonly<Record<string, string | number>>
 
@@ -49,7 +49,7 @@ const diffLists = <A extends { readonly id: string }>(
 }
 
 const formatOperation = ({ id, client, at, call }: Operation): string =>
-  `${operationName(id)} (${client} at ${formatTime(at)}: ${JSON.stringify(call).replaceAll('"', "")})`
+  `${operationName(id)} (${client} at ${formatTime(at)}: ${JSON.stringify(maskData(call)).replaceAll('"', "")})`
 
 type RunInput = Pick<RunResult, "scenario" | "input">
 

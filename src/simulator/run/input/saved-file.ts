@@ -1,10 +1,16 @@
 /** Saves an input as a file, and reads it again. Like a token, a file is untrusted. */
 import { closeSync, constants, fstatSync, openSync, readFileSync } from "node:fs"
 import * as Result from "effect/Result"
-import { quote } from "#simulator/text"
+import { quote, secretIn } from "#simulator/text"
 import { type Input, inputFormat, versions } from "./input.ts"
 import { formatFileError, maxFileBytes, writeOutput } from "./output-files.ts"
 import { canonicalJson, decodeInput, decodeOrigin, type SavedInput } from "./token.ts"
+
+/** Why no token, file or page may store an input, if so. */
+export const whyUnsavable = ({ operations }: Input): string | undefined => {
+  const secret = secretIn(operations.map(({ call }) => call))
+  return secret && `a call has the secret ${secret}`
+}
 
 /** Saves an input as indented JSON for `readSaved`. Fails with a one-line error. */
 export const saveInput = (
@@ -14,6 +20,8 @@ export const saveInput = (
   invariant?: string,
 ): Result.Result<void, string> => {
   const { format, ...rest } = input
+  const why = whyUnsavable(input)
+  if (why !== undefined) return Result.fail(`cannot write ${quote(path)}: ${why}`)
   return writeOutput(
     path,
     `${canonicalJson({ format, digest: digest.slice(0, 8), versions, invariant, ...rest }, 2)}\n`,

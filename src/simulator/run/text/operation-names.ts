@@ -13,6 +13,7 @@
  * | `o1`, `o29zar`                        | `#1`, `#2`    | Beside a random id, `o1` is random too.  |
  * | `first`, `o29zar`                     | `first`, `#2` | A person has chosen `first`.             |
  */
+import { maskData } from "#simulator/text"
 import type { Input, Operation } from "../input/input.ts"
 
 /** The display name of each renamed operation, by id. */
@@ -130,9 +131,9 @@ export const withOperationNames = <A>(data: A, names: OperationNames): A =>
 /** The terminal UI renames text in every frame, so the names of a list of operations are computed once. */
 const cachedNames = new WeakMap<Workload["operations"], OperationNames>()
 
-/** Gives the operations of an input the names that its report has for them. */
+/** Gives the operations of an input the names that its report has for them, and secrets the names of their variables. */
 export const withNamesOf = <A>(workload: Workload, data: A): A => {
   const names = cachedNames.get(workload.operations) ?? operationNamesOf(workload)
   cachedNames.set(workload.operations, names)
-  return withOperationNames(data, names)
+  return withOperationNames(maskData(data), names)
 }
