@@ -6,7 +6,7 @@
  * - If no statement can fail in its place, the run ends without a verdict.
  */
 
-export interface Gap {
+export interface PostgresGap {
   readonly name: string
   /** What the user can do about it. */
   readonly instead: string
@@ -49,15 +49,15 @@ export const gaps = {
     error: /^cross-database references|^database ".*" does not exist$/,
   },
   superuser: { name: "a statement that needs a superuser", instead: "move it to setup" },
-} as const satisfies Readonly<Record<string, Gap>>
+} as const satisfies Readonly<Record<string, PostgresGap>>
 
 /** The gaps that end a run, because the server would give a wrong result without an error. */
 export const silentGaps = {
-  unknownUser: (user: string, table: string): Gap => ({
+  unknownUser: (user: string, table: string): PostgresGap => ({
     name: `row-level security on ${table} with the unknown user "${user}"`,
     instead: "create that role and its grants in setup, or connect as postgres to bypass the policies",
   }),
-  secondDatabase: (first: string, second: string): Gap => ({
+  secondDatabase: (first: string, second: string): PostgresGap => ({
     name: `the two databases "${first}" and "${second}"`,
     instead: "define a postgres() node for each",
   }),
@@ -75,7 +75,7 @@ export const silentGaps = {
     name: "an EXCEPTION clause for a deadlock or a lock timeout",
     instead: "handle that error in the client",
   },
-  unseenState: (how: string): Gap => ({
+  unseenState: (how: string): PostgresGap => ({
     name: `${how}, which hides a committed state from watch`,
     instead: "check that state with the calls of a client",
   }),
@@ -90,5 +90,5 @@ export const refusing = (subject: string): string =>
   `raise feature_not_supported using message = ${subject} || ' cannot be used in a simulation';`
 
 /** The gap that has caused an error of the server, if any. */
-export const gapOf = (message: string): Gap | undefined =>
-  Object.values<Gap>(gaps).find(({ error }) => error?.test(message))
+export const gapOf = (message: string): PostgresGap | undefined =>
+  Object.values<PostgresGap>(gaps).find(({ error }) => error?.test(message))

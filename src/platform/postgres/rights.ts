@@ -9,7 +9,7 @@ import { refusing } from "./gaps.ts"
 import { requestCode, timeouts } from "./overrides.ts"
 
 /** The role that `initdb` has created. Postgres needs it to stay a superuser. */
-export const nodeRole = "snowglobe_node"
+const nodeRole = "snowglobe_node"
 export const nodeRoleId = 10
 /** The role that runs `setup`. */
 export const administrator = "postgres"

@@ -13,14 +13,14 @@ type Variable = readonly [name: string, value: string]
 type Variables = Readonly<Record<string, string>>
 
 /** How a tool reaches the temporary server. */
-export interface Target {
+export interface ProxyAddress {
   readonly port: number
   readonly password: string
   /** A private folder with a Unix socket for the default port, which needs no password. */
   readonly folder: string
 }
 
-export const urlOf = ({ port, password }: Omit<Target, "folder">): string =>
+export const urlOf = ({ port, password }: Omit<ProxyAddress, "folder">): string =>
   `postgres://postgres:${password}@127.0.0.1:${port}/postgres?sslmode=disable`
 
 const isEnvFile = (name: string): boolean => /^\.env|\.env(?:\.|$)/.test(name)
@@ -46,7 +46,7 @@ const variablesOfFiles = (folders: readonly string[]): readonly Variable[] =>
 const schemaParameters = /(?<=[?&])(?:schema|currentSchema|search_path|options)=[^&]*/g
 
 /** The replacement for a value that has a whole address: a URL, or keywords as in `host=db dbname=shop`. */
-const addressFor = (value: string, target: Target): string | undefined => {
+const addressFor = (value: string, target: ProxyAddress): string | undefined => {
   const { port, password } = target
   const schema = (value.match(schemaParameters) ?? []).map((parameter) => `&${parameter}`).join("")
   const [scheme] = /^(?:postgres(?:ql)?(?:\+\w+)?|pg|postgis|pgsql)(?=:\/\/)/i.exec(value.trim()) ?? []
@@ -70,7 +70,11 @@ const partOfAddress =
  * The replacement for such a variable. Without a variable for the port, the host becomes the folder of the socket, because a tool
  * would otherwise connect to the default port of this machine.
  */
-const partFor = (name: string, names: ReadonlySet<string>, { port, password, folder }: Target): string | undefined => {
+const partFor = (
+  name: string,
+  names: ReadonlySet<string>,
+  { port, password, folder }: ProxyAddress,
+): string | undefined => {
   const { family, part = "", suffix = "" } = partOfAddress.exec(name.toUpperCase())?.groups ?? {}
   const hasPort = names.has(`${family}PORT${suffix}`)
   if (part === "HOSTADDR") return ""
@@ -81,7 +85,7 @@ const partFor = (name: string, names: ReadonlySet<string>, { port, password, fol
 }
 
 /** The new value of each variable that can lead to a real server. */
-const replacementsFor = (variables: readonly Variable[], target: Target): Variables => {
+const replacementsFor = (variables: readonly Variable[], target: ProxyAddress): Variables => {
   const names = new Set(variables.map(([name]) => name.toUpperCase()))
   return Object.fromEntries(
     variables.flatMap(([name, value]) => {
@@ -92,7 +96,7 @@ const replacementsFor = (variables: readonly Variable[], target: Target): Variab
 }
 
 /** What libpq needs besides the user's own variables. Without any, it would connect to the default server of this machine. */
-const defaultsFor = (variables: readonly Variable[], target: Target): Variables => {
+const defaultsFor = (variables: readonly Variable[], target: ProxyAddress): Variables => {
   const valuesOf = (wanted: string) => variables.flatMap(([name, value]) => (name === wanted ? value : []))
   const [services, file] = [valuesOf("PGSERVICE").map((name) => `[${name}]\n`), join(target.folder, "services")]
   fs.writeFileSync(file, services.join(""))
@@ -140,7 +144,7 @@ const assign = (variables: Readonly<Record<string, string | undefined>>): void =
 /** Redirects the variables until `restore` is called, and returns the names of those that the user has set. */
 export const redirectVariables = (
   project: string,
-  target: Target,
+  target: ProxyAddress,
 ): { readonly names: readonly string[]; readonly restore: () => void } => {
   const inFiles = variablesOfFiles([project, process.cwd()])
   const variables = [...inFiles, ...(Object.entries(process.env) as Variable[])]

@@ -1,14 +1,21 @@
 /** Runs the queries of the option `watch` on each committed state, and records their rows. */
 import { outsideSandbox } from "#simulator/world"
 import { RecordedValue } from "../node/server-node.ts"
+import type { Stepper } from "../server/stepper.ts"
 import { SqlError } from "./backend.ts"
 import { silentGaps } from "./gaps.ts"
-import type { Lockstep } from "./lockstep.ts"
 import type { PostgresServer } from "./server.ts"
 import { postgresError } from "./supervisor.ts"
 
 /** The rows of each watched query as JSON. */
 export type WatchedState = ReadonlyMap<string, string>
+
+/** What the watcher needs of its node. */
+interface WatchedNode extends Stepper {
+  readonly server: PostgresServer
+  readonly watch: Readonly<Record<string, string>>
+  readonly database: { readonly watched: Map<string, string>; readonly unflushed?: object | undefined }
+}
 
 type Queries = readonly (readonly [name: string, sql: string])[]
 
@@ -22,11 +29,11 @@ const formatRow = (row: object): string =>
     .join(" ")
 
 export class Watcher {
-  readonly #node: Lockstep
+  readonly #node: WatchedNode
   /** The number of transactions that had ended when a query last ran on a copy of the server. */
   #copiedAfter: string | undefined
 
-  constructor(node: Lockstep) {
+  constructor(node: WatchedNode) {
     this.#node = node
   }
 

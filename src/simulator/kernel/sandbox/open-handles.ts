@@ -3,7 +3,6 @@
  * was opened before its run, such as the connection of a module that its definition imports. Any use of such a handle is refused.
  */
 import { EventEmitter } from "node:events"
-import type { Duplex } from "node:stream"
 import { outsidePromises } from "./promises.ts"
 
 type Members = Record<string, unknown>
@@ -63,7 +62,7 @@ const prototypeMadeBy = (create: () => unknown): object | undefined => {
  * Closes a socket without notifying its client. The client keeps a refused command in its queue, and would send it with its next
  * command, or after it has reconnected. The event `close` follows only when the client closes the socket itself.
  */
-const closeSilently = (socket: Duplex): void => {
+const closeSilently = (socket: EventEmitter & { destroyed: boolean; end(): unknown; destroy(): unknown }): void => {
   if (socket.destroyed) return
   const emit = socket.emit.bind(socket)
   socket.emit = () => false
