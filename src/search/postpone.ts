@@ -35,8 +35,45 @@ export const startDelayOf = (scenario: Scenario, saved: Input, only?: string): n
   return verdict === "violated" && calls.succeeded === calls.started ? 0 : early
 }
 
-/** Prepares an input of a corpus for its run. */
-export const prepareSaved = (scenario: Scenario, saved: Input, only?: string): Input => {
-  const delay = startDelayOf(scenario, saved, only)
-  return delay === 0 ? saved : postponeSaved(scenario, saved, delay, only)
+/** Whether the user has chosen the times of an input's calls. A search makes its own calls only once the programs are ready. */
+const hasScriptedTimes = (scenario: Scenario, { seed, operations }: Input): boolean => {
+  // A storm that was rebuilt from a token has that token's input as its script.
+  const isStorm = scenario.hasDefaultScript || (!scenario.hasUserScript && scenario.name.endsWith("/storm"))
+  return !isStorm && scenario.script(seed).operations.some(({ id }) => operations.some((each) => each.id === id))
+}
+
+/** The delays of a scripted call are multiples of this many microseconds. */
+const grain = 10_000
+
+/** The shortest delay after which no call is early, by bisection. `enough` is such a delay. */
+const shortestDelay = (scenario: Scenario, input: Input, enough: number): number => {
+  let [low, high] = [0, Math.ceil(enough / grain)]
+  while (high - low > 1) {
+    const middle = Math.floor((low + high) / 2)
+    if (earlinessOf(scenario, postponeInput(input, middle * grain)) > 0) low = middle
+    else high = middle
+  }
+  return high * grain
+}
+
+/** A scripted call may be early on purpose. It stays if it still shows the violation, and otherwise moves as little as possible. */
+const scriptedDelay = (scenario: Scenario, saved: Input, early: number, { invariant, only }: SavedFor): number => {
+  const isStillViolated = runSaved(scenario, saved, only).invariants.some(
+    ({ name, verdict }) => verdict === "violated" && name === (invariant ?? name),
+  )
+  return isStillViolated ? 0 : shortestDelay(scenario, saved, early)
+}
+
+interface SavedFor {
+  /** The invariant that the input has violated, if that is known. */
+  readonly invariant?: string | undefined
+  /** The only invariant to check. */
+  readonly only?: string | undefined
+}
+
+/** Prepares a saved input for a run of code that may have changed since. */
+export const prepareSaved = (scenario: Scenario, saved: Input, checked: SavedFor): Input => {
+  const early = startDelayOf(scenario, saved, checked.only)
+  const delay = early > 0 && hasScriptedTimes(scenario, saved) ? scriptedDelay(scenario, saved, early, checked) : early
+  return delay === 0 ? saved : postponeSaved(scenario, saved, delay, checked.only)
 }

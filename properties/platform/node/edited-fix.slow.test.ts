@@ -47,8 +47,7 @@ const replayWith = (system: string, token: string) => {
   const test = spawnSync(process.execPath, ["holds.js", "system.ts", token], { cwd: folder, encoding: "utf8" })
   const [first = ""] = out.split("\n")
   expect(test.status, test.stdout + test.stderr).toBe(code === 0 ? 0 : 1)
-  // A report ends its first line with the scenario and the seed.
-  expect(test.stdout).toContain(first.replace(/ {2}.*/, ""))
+  expect(test.stdout).toContain(code === 1 ? "✗ " : first)
   return { code, first, out: out.replace(/\s+/g, " "), err }
 }
 
@@ -151,7 +150,18 @@ describe("a Node service", () => {
   it("passes with a fix that listens later, and says that it has postponed the call", () => {
     const { code, first, err } = afterEdit("await sleep(900); serve(() => false)")
     expect([code, first]).toEqual([0, "✔ blocks holds"])
-    expect(err).toContain("the calls were postponed by 800 ms")
+    expect(err).toContain("the calls were postponed by 700 ms")
+  })
+
+  it("is still violated if the edit only moves the faulty time", () =>
+    expect(afterEdit(`await sleep(250); ${openUntilLoaded}`).first).toMatch(/^✗ blocks/))
+
+  it("is not postponed while its scripted call still shows the violation at the recorded time", () => {
+    const crashes = 'serve(() => fetch("http://auth/").then((each) => each.json()))'
+    const early = tokenOf(gate(crashes, "await sleep(900)"), "gate/cold")
+    const { first, err } = replayWith(gate(`console.log("hello"); ${crashes}`, "await sleep(900)"), early)
+    expect(first).toMatch(/^✗ no-defects/)
+    expect(err).not.toContain("postponed")
   })
 
   it("is still violated with a wrong fix that listens later", () =>

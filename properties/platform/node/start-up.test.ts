@@ -87,6 +87,16 @@ describe("a saved input", () => {
     expect(timesOf(await prepared(scenario, savedFor(scenario)))).toEqual([20, 100])
   })
 
+  it("is postponed if a proxy rejects its call while the backend starts", async () => {
+    const proxy = async () => {
+      const rejecting = createServer((socket) => socket.end()).listen(7)
+      await sleep(500)
+      rejecting.close(db)
+    }
+    const scenario = scenarioWith({ app: proxy, other: sleeping(() => 500) })
+    expect(timesOf(await prepared(scenario, savedFor(scenario)))).toEqual([520, 600])
+  })
+
   it("keeps an early call as the token of unchanged code", async () => {
     const scenario = scenarioWith({ app: sleeping(() => 500) }, available)
     const result = await outsidePromises(() => run(scenario, { ...savedFor(scenario), faults: [] }))

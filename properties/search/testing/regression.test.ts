@@ -60,6 +60,11 @@ describe("breaks", () => {
 })
 
 describe("holds with numRuns: 0", () => {
+  it("fails if the system no longer has the invariant of a counterexample", () =>
+    expect(holds(oneNode, { corpus: corpusOf([found, "renamed"]), numRuns: 0 })).rejects.toThrow(
+      "? renamed is unknown",
+    ))
+
   it("runs only the corpus", async () => {
     using info = vi.spyOn(console, "info").mockReturnValue()
     await holds(oneNode, { design: flaw.design, corpus: corpusOf([harmless]), numRuns: 0 })

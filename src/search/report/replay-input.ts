@@ -23,7 +23,7 @@ export const inputToReplay = (scenario: Scenario, recorded: SavedInput, changed:
   if (!scenario.system.needsPromises) return changed
   const { input, digest, invariant } = recorded
   const hasSameCode = run(scenario, input, { keep: "nothing" }).digest.startsWith(digest)
-  if (!hasSameCode) return prepareSaved(scenario, changed, only)
+  if (!hasSameCode) return prepareSaved(scenario, changed, { invariant, only })
   // A call that was early in the recorded run may be early on purpose, so only another design can need a delay.
   const delay = deepEqual(changed.design, input.design) ? 0 : delayForDesign(scenario, input, changed, invariant)
   return delay === 0 ? changed : postponeSaved(scenario, changed, delay, only)

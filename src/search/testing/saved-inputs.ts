@@ -33,8 +33,11 @@ export type Recorded = ReturnType<typeof opened>["recorded"]
 type SavedOptions = Pick<HoldsOptions, "design" | "invariant">
 
 /** An input of a corpus as a search runs it: under the design of the options, and once the programs listen. */
-export const inputToRun = (scenario: Scenario, saved: Input, { design = {}, invariant }: SavedOptions): Input =>
-  prepareSaved(scenario, withBatchDesign(scenario, saved, design), invariant)
+export const inputToRun = (
+  scenario: Scenario,
+  { input, invariant }: CorpusEntry,
+  { design = {}, invariant: only }: SavedOptions,
+): Input => prepareSaved(scenario, withBatchDesign(scenario, input, design), { invariant, only })
 
 /** The input of a token, as `snowglobe replay` runs it. */
 export const inputOfToken = (
@@ -48,8 +51,12 @@ export const inputOfToken = (
   return input
 }
 
+export type StoredInput = Pick<CorpusEntry, "input" | "invariant">
+
 /** Prints the verdict of a counterexample whose run has violated nothing. Throws unless that run shows that the violation is gone. */
-export const expectFixed = (scenario: Scenario, input: Input, invariant: string, only: string | undefined): void => {
+export const expectFixed = (scenario: Scenario, { input, invariant }: StoredInput, only: string | undefined): void => {
+  // A test that checks only another invariant says nothing about the recorded violation.
+  if (invariant === undefined || (only ?? invariant) !== invariant) return
   const result = asReplay(runSaved(scenario, input, only), invariant)
   // The tally has the reason why a violation under faults that the design does not tolerate is no pass.
   if (result.verdict === "violated") return
