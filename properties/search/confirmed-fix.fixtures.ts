@@ -40,7 +40,7 @@ const refused = (): Stored =>
   expect.fail("No fix refuses all calls.")
 
 /** A counterexample of each system, and one with which no call succeeds. Each is computed when its test needs it. */
-export const sample = [
+export const eachSystem = [
   ...systems.map(({ name }) => ({ name, get: () => oneOf(name) })),
   { name: "a fix that refuses every call", get: refused },
 ]

@@ -9,7 +9,7 @@ import { scenarioNamed } from "#systems"
 import { formatSessionSummary } from "../../src/cli/output/session-summary.ts"
 import { runCliInline, runCliInlineJson } from "../cli/run-cli.ts"
 import { toRun, User } from "../ui/user.ts"
-import { designFlags, fixedRunOf, type Stored, sample, storedCounterexamples } from "./confirmed-fix.fixtures.ts"
+import { designFlags, eachSystem, fixedRunOf, type Stored, storedCounterexamples } from "./confirmed-fix.fixtures.ts"
 
 const folder = mkdtempSync(join(tmpdir(), "snowglobe-fix-"))
 afterAll(() => rmSync(folder, { recursive: true }))
@@ -36,7 +36,7 @@ describe("the stored counterexamples", () => {
   })
 })
 
-describe.each(sample)("a fixed counterexample of $name", ({ get }) => {
+describe.each(eachSystem)("a fixed counterexample of $name", ({ get }) => {
   it("has the same verdict in the command, in holds, on the last frame and after quitting", async () => {
     const stored = get()
     const conclusion = conclusionOf(fixedRunOf(stored))

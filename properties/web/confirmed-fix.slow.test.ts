@@ -5,7 +5,7 @@ import { join } from "node:path"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
 import { conclusionOf } from "#simulator/run"
 import { runCliInline } from "../cli/run-cli.ts"
-import { designFlags, fixedRunOf, sample } from "../search/confirmed-fix.fixtures.ts"
+import { designFlags, eachSystem, fixedRunOf } from "../search/confirmed-fix.fixtures.ts"
 import { type Browser, chromium, openBrowser, type Page } from "./browser.ts"
 import { byId, expectFit, nodeOf } from "./page-checks.ts"
 
@@ -44,7 +44,7 @@ describe.skipIf(chromium === undefined)("a page", () => {
     }
   }
 
-  it.each(sample)("confirms the design that fixes a counterexample of $name", async ({ get }) => {
+  it.each(eachSystem)("confirms the design that fixes a counterexample of $name", async ({ get }) => {
     const stored = get()
     const { headline, details } = conclusionOf(fixedRunOf(stored))
     const page = await save("replay", stored.token)
@@ -79,7 +79,7 @@ describe.skipIf(chromium === undefined)("a page", () => {
   })
 
   it("keeps the verdict of a fixed run that a command has saved", async () => {
-    const stored = sample[1]?.get() ?? expect.fail()
+    const stored = eachSystem[1]?.get() ?? expect.fail()
     const page = await save("replay", stored.token, ...designFlags(stored))
     await page.tap(byId("play"))
     await untilReads(page, "headline", conclusionOf(fixedRunOf(stored)).headline)

@@ -4,7 +4,7 @@ import type { NamedJourney } from "#ui/board"
 import type { Action } from "../session/actions.ts"
 
 /** The sentence with which a beat ends. The run pauses at it. */
-export interface Conclusion {
+export interface BeatEnding {
   readonly text: string
   readonly colour: Colour
 }
@@ -30,7 +30,7 @@ interface Narration {
   /** Its milestones up to the displayed time that get a caption, in order. */
   readonly steps: readonly Milestone[]
   /** It is present once the beat has reached its end. */
-  readonly conclusion?: Conclusion | undefined
+  readonly conclusion?: BeatEnding | undefined
 }
 
 type Situation =

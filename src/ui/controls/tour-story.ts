@@ -10,7 +10,7 @@ import type { NamedJourney } from "#ui/board"
 import { settingsOf } from "../session/design-runs.ts"
 import type { Session } from "../session/session.ts"
 import { hasDesign, isAtEnd } from "./session-state.ts"
-import type { Beat, Conclusion, Loss, Risk } from "./tour-beat.ts"
+import type { Beat, BeatEnding, Loss, Risk } from "./tour-beat.ts"
 
 /** An outage is watched for at least and at most this many microseconds, which is enough for an election. */
 const watched = { least: 1_500_000, most: 5_000_000 }
@@ -174,7 +174,7 @@ export class Story {
     const text = canLose
       ? `No order is lost yet, because no other region has taken over from ${region}.`
       : `No order is lost, because every confirmed order has a copy outside ${region}.`
-    const conclusion: Conclusion = this.#isStalledSince(fault.at)
+    const conclusion: BeatEnding = this.#isStalledSince(fault.at)
       ? { text: `${text} But ${stalled}.`, colour: "warn" }
       : { text, colour: "accent" }
     return { _tag: "miss", risk, journey, steps, region, conclusion }
@@ -221,7 +221,7 @@ export class Story {
   }
 
   /** The user may replay with any design, and some of them keep the order only by failing in another way. */
-  #concludeFix(loss: Loss, journey: NamedJourney | undefined, faultAt: number): Conclusion {
+  #concludeFix(loss: Loss, journey: NamedJourney | undefined, faultAt: number): BeatEnding {
     if (this.#isStalledSince(faultAt))
       return { text: `No order is lost with this design, but ${stalled}.`, colour: "warn" }
     const { violations, at } = this.#session
@@ -240,7 +240,7 @@ export class Story {
   #counterexampleBeat(): Beat {
     // Without an id, the board chooses the order.
     const journey = this.#session.view.board.journeyOf(undefined)
-    const ending: Conclusion = { text: "The counterexample has ended.", colour: "strong" }
+    const ending: BeatEnding = { text: "The counterexample has ended.", colour: "strong" }
     const conclusion = isAtEnd(this.#session) ? ending : undefined
     return { _tag: "counterexample", journey, steps: troublesOf(journey), conclusion }
   }
