@@ -48,7 +48,7 @@ describe("a frame", () => {
       fc.property(names, fc.integer({ min: 80, max: 250 }), fc.integer({ min: 24, max: 80 }), (name, width, height) => {
         const scene = { ...sceneOf(name), card: undefined }
         const rows = frameOf(scene, width, height).split("\n")
-        expect(rows[0]).toMatch(/^ SNOWGLOBE {2}\S+ .*[✔✗…] \S/)
+        expect(rows[0]).toMatch(/^ SNOWGLOBE {2}\S+ .*[✔✗…?] \S/)
         expect(rows.at(-1)).toMatch(/(q quit|esc close)$/)
         if (scene.overlay === undefined) expect(rows.at(-2)).toMatch(/^ [━─▲✗●]+ +[▸‖■] [\d.]+ s$/)
       }),

@@ -34,7 +34,9 @@ const expectTrueCard = (result: RunResult, invariant: string, card: Card): void 
   const [problem, fix] = [diagramOf(card.problem), diagramOf(card.fix)]
   expect(card.decidedAt, "the time of the violation").toBe(toSeconds(at))
   expect(problem.rows.at(-1)).toMatchObject({ label: `${invariant} is violated`, at: card.decidedAt })
-  expect(fix.rows.at(-1)?.label).toMatch(new RegExp(`^(${invariant} holds|no invariant is violated)$`))
+  expect(fix.rows.at(-1)?.label).toMatch(
+    new RegExp(`^(${invariant} holds|the violation is gone, with nothing left to check)$`),
+  )
   expect(problem.rows.flatMap(({ step }) => step ?? []).sort()).toEqual(stepsOf(card).map(({ step }) => step))
 
   const headingsOf = ({ actors }: typeof problem) => actors.map(({ name, role, region }) => [name, role, region])
@@ -130,7 +132,7 @@ describe("the card of a shrunk counterexample", () => {
   it("shows the run with the fix, also if that no longer exercises the invariant", () => {
     const { card } = found("ring", "gather=silent")
     expect(card.fix).toMatchObject({ setting: "gather=deadline", heading: "The same input violates nothing" })
-    expect(diagramOf(card.fix).rows.at(-1)?.label).toBe("no invariant is violated")
+    expect(diagramOf(card.fix).rows.at(-1)?.label).toBe("the violation is gone, with nothing left to check")
   })
 
   it("shows the run with the fix until the second delivery, which the fix handles", () => {

@@ -3,6 +3,7 @@ import { fileURLToPath } from "node:url"
 import { Effect, Schema } from "effect"
 import { Rpc, RpcGroup } from "effect/rpc"
 import { describe, expect, it } from "vitest"
+import { noteExports } from "#search"
 import { formatReport, reportOf } from "#search/report"
 import { breaks, matrix } from "#search/testing"
 import { agreement, atMostOnce, client, defineSystem, facts, leadsTo, record, serve, table } from "#simulator/kit"
@@ -95,9 +96,10 @@ describe("the diagram of a report", () => {
 it("a design that contradicts its declaration is reported with a replay command", async () => {
   const replay =
     /one-leader is declared as holds, but the result is violated.*\n {2}replay {2}npx snowglobe (run|replay) /
-  // A system from a test file gets no commands.
+  // A system gets commands only if a module other than a test exports it.
   const exported = new URL("../../../demos/guide/tutorial/election.ts", import.meta.url)
-  await expect(matrix({ ...election, file: fileURLToPath(exported) }, { numRuns: 5 })).rejects.toThrow(replay)
+  noteExports(fileURLToPath(exported), [scenarioOf(election)])
+  await expect(matrix(election, { numRuns: 5 })).rejects.toThrow(replay)
   await expect(breaks(election, { design: { hope: "vain" }, invariant: "asked", numRuns: 5 })).rejects.toThrow(
     /asked holds in/,
   )

@@ -44,7 +44,8 @@ describe("the header", () => {
     )
     expect(tokenOfText(paint(Header, broken, 120, 1), "✗")).toBe("bad")
     expect(lineOf(Header, press(scenes["just broken"](), "left").scene(), 120)).toContain("✔ holds so far")
-    expect(lineOf(Header, { ...opening, mode: "over" }, 120)).toContain("✔ invariants hold")
+    const conclusion = { outcome: "holds", clause: "", headline: "✔ 9 invariants hold", details: [] } as const
+    expect(lineOf(Header, { ...opening, mode: "over", conclusion }, 120)).toContain("✔ 9 invariants hold")
   })
 })
 
