@@ -37,12 +37,23 @@ export const isLinearizable = <State, Input, Output>(
   let state = model.initial
   let next = 0
   const isThere = (event: Event | undefined): event is Event => event !== undefined && !lifted.has(event.operation)
+  // A history is in call order, and a process calls one operation at a time.
+  const isOvertaking = (operation: number): boolean =>
+    history.some(
+      ({ process, returnedAt }, other) =>
+        other < operation &&
+        !lifted.has(other) &&
+        isAnswered(history, other) &&
+        process === history[operation]?.process &&
+        returnedAt === history[operation].calledAt,
+    )
 
   for (;;) {
     while (next < events.length && !isThere(events[next])) next++
     const event = events[next]
     if (event === undefined || (!event.isCall && !isAnswered(history, event.operation))) return true
-    if (event.isCall) {
+    if (event.isCall && isOvertaking(event.operation)) next++
+    else if (event.isCall) {
       const { input, outcome } = history[event.operation] as History<Input, Output>[number]
       const after = outcome._tag === "ok" ? model.step(state, input, outcome.value) : model.stepUnknown(state, input)
       if (after !== illegal) {
