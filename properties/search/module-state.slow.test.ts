@@ -19,6 +19,9 @@ describe("module-level state", () => {
     ["a list", "export const seen: string[] = []", "seen.push(id); return seen.length"],
     ["a record", "const seen: Record<string, number> = {}", "seen[id] ??= 1; return seen[id]"],
     ["a number", "let seen = 0", "const id = seen++"],
+    ["a number in a template", "let seen = 0", `return \`o\${seen++}\``],
+    ["a number in a template that starts a line", "let seen = 0", `return [\n  \`\${seen++}\`]`],
+    ["a set that is spread", "const seen = new Set()", "seen.add(id); return [...seen]"],
     ["a cell", "const seen = Ref.makeUnsafe(0)", "return Ref.get(seen)"],
     ["a cell that an effect made", "const seen = Effect.runSync(Ref.make<number>(0))", "return Ref.get(seen)"],
   ])("is detected: %s", (_, declared, uses) => {
@@ -36,6 +39,8 @@ describe("module-level state", () => {
     ["a constant", "const known: readonly string[] = []", shop("use(known)")],
     ["an effect that makes a cell", "const known = Ref.make(0)", shop("yield* known")],
     ["what a text names", "let known = 0", shop('say("known = 1", `known++`); // known = 1')],
+    ["the text around an expression", "let known = 0", shop(`say(\`known++ \${id} known = 1\`)`)],
+    ["a property with its name", "let known = 0", shop("other.known++; return [...other.known]")],
     ["a variable inside", "const known = 1", shop("let inner = 0; inner++; return inner")],
     [
       "a test that counts its runs",
