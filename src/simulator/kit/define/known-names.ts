@@ -8,11 +8,17 @@ const probes = ["then", "toJSON"]
 
 let mistake: string | undefined
 
-/** Calls `work`, and throws if that has read an unknown name. A program may catch the first error, or restart after it. */
+/** Calls `work`, and throws if that has read an unknown name or has called `refuseInRun`. A program may catch the first error, or restart after it. */
 export const refuseUnknownNames = (system: string, work: () => void): void => {
   mistake = undefined
   work()
   if (mistake !== undefined) throw new DefinitionError(`${system}: ${mistake}`)
+}
+
+/** Refuses the definition from inside a program, whose own error would count as a defect of the system. */
+export const refuseInRun = (problem: string, site = ""): never => {
+  mistake ??= `${problem}${site && ` (at ${site})`}`
+  throw new DefinitionError(problem)
 }
 
 /** Returns a function that copies values. Only the prototype of a copy is a proxy, so a known name costs nothing. */
@@ -22,9 +28,7 @@ const strict = (noun: string) => {
     {
       get: (plain, name, values) => {
         if (name in plain || typeof name === "symbol" || probes.includes(name)) return Reflect.get(plain, name)
-        const [problem, site] = [formatUnknownName(name, Object.keys(values), noun), callSiteHere()]
-        mistake ??= `${problem}${site && ` (at ${site})`}`
-        throw new DefinitionError(problem)
+        return refuseInRun(formatUnknownName(name, Object.keys(values), noun), callSiteHere())
       },
     },
   )
