@@ -46,6 +46,29 @@ describe("the shard of a service", () => {
   })
 })
 
+it("a shard is refused if the environment changes only what follows a crash", () => {
+  const system = `
+    import { Effect } from "effect"
+    import { always, defineSystem, Events } from "snowglobe"
+    export const restarts = defineSystem({
+      name: "restarts",
+      description: "A node may fail when it restarts.",
+      nodes: { server: ({ bootstrap }) => (bootstrap || word === "a" ? Effect.never : Effect.die("a bug")) },
+      invariants: { any: always("It starts.", ({ on, check }) => on(Events.starts, () => check(true))) },
+    })
+    const word = process.env.WORD`
+  writeFiles(here, { "restarts.ts": system })
+  const run = (args: readonly string[], WORD: string) => runIn(here, [...args, "--load", "restarts.ts"], { WORD })
+  expect(run(["shake", "restarts", "--runs", "20", "--jobs", "1", "--shard", "1/1", "--out", "r.json"], "a").code).toBe(
+    0,
+  )
+  expect(run(["merge", "r.json"], "a")).toMatchObject({ code: 0, err: "" })
+  expect(run(["merge", "r.json"], "b")).toMatchObject({
+    code: 3,
+    err: expect.stringMatching(/run \d+ has another trace/),
+  })
+})
+
 it.skipIf(skipReason !== undefined).each([
   ["function", '(url) => void execFileSync("psql", [url, "-c", readFileSync("schema.sql", "utf8")])'],
   ["script", 'readFileSync("schema.sql", "utf8")'],

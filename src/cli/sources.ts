@@ -16,9 +16,9 @@ import { setupResults } from "./load/setup-results.ts"
 import { nextMacrotask } from "./process/events.ts"
 
 export const Source = Schema.Struct({
-  /** `script` is the result of the scripted run. It shows other differences between machines, such as their environment variables. */
-  kind: Schema.Literals(["code", "file", "package", "setup", "script"]),
-  /** A path from the folder of the first `--load` file, or the name of a scenario. */
+  /** `script` and `run` are the results of single runs. They show other differences between machines, such as their environment variables. */
+  kind: Schema.Literals(["code", "file", "package", "setup", "script", "run"]),
+  /** A path from the folder of the first `--load` file, the name of a scenario, or the number of a run. */
   name: Schema.String,
   value: Schema.String,
 })
@@ -57,6 +57,14 @@ export const sourcesOf = (code: string, load: readonly string[], name: string, s
   )
 }
 
+/** The result of one run of a search. The script has no random faults, so it does not reach the code that recovers from them. */
+export const sourceOfRun = (scenario: Scenario, batch: BatchOptions, nth: number): Effect.Effect<Source> =>
+  Effect.map(nextMacrotask, () => ({
+    kind: "run",
+    name: `${nth}`,
+    value: determinismCheck(scenario, inputOfBatch(scenario, batch, nth)).expected,
+  }))
+
 export interface OwnCode {
   /** The hash of the code, from the time at which this process loaded it. */
   readonly code: string
@@ -69,9 +77,9 @@ export interface OwnCode {
 export const sourceChecker = ({ code, load, search }: OwnCode) => {
   const pathOf = (name: string) => resolve(folderOf(load), name)
   const isFile = (name: string) => statSync(pathOf(name), { throwIfNoEntry: false })?.isFile() === true
-  const isSameScript = (value: string): boolean => {
+  const isSameRun = (nth: number, value: string): boolean => {
     if (search === undefined) return false
-    const isRepeatable = determinismCheck(search.scenario, inputOfBatch(search.scenario, search.batch, 0))
+    const isRepeatable = determinismCheck(search.scenario, inputOfBatch(search.scenario, search.batch, nth))
     // A run that does not even repeat here has its own report.
     return isRepeatable.expected === value || !isRepeatable()
   }
@@ -90,7 +98,11 @@ export const sourceChecker = ({ code, load, search }: OwnCode) => {
       case "setup":
         return value !== setupOf(name) && "a database that its setup has filled differently"
       case "script":
-        return !isSameScript(value) && "a process in which the scripted run has another trace or verdict"
+        return !isSameRun(0, value) && "a process in which the scripted run has another trace or verdict"
+      case "run":
+        return (
+          !isSameRun(Number(name), value) && `a process in which run ${Number(name) + 1} has another trace or verdict`
+        )
     }
   }
   let checked: readonly Source[] = []

@@ -10,7 +10,7 @@ import { plural, quote } from "#simulator/text"
 import { codeHash } from "../code-hash.ts"
 import { exitCodes } from "../output/json.ts"
 import { exitWith } from "../process/invocation.ts"
-import { Source, unionOf } from "../sources.ts"
+import { Source, sourceOfRun, unionOf } from "../sources.ts"
 import { accept, note } from "../usage.ts"
 import { type PoolShakeOptions, shakeInPool } from "./pool.ts"
 import { BatchRequest } from "./worker-process.ts"
@@ -18,6 +18,8 @@ import { BatchRequest } from "./worker-process.ts"
 /** The format that this version reads and writes. */
 const shardFormat = 2
 const maxShards = 10_000
+/** How many runs `merge` repeats in all, unless there are more shards than that. */
+const maxSamples = 16
 
 const Shard = Schema.Struct({
   format: Schema.Literal(shardFormat),
@@ -56,6 +58,14 @@ export const runRangeOf = ({ batch, runs, nth, of }: ShardPosition) => ({
 
 export const chunkOf = (shard: Shard): SweepChunk => ({ ...runRangeOf(shard), swept: shard.swept })
 
+/** The first passing runs of a shard, apart from the script and the corpus. `merge` repeats them. */
+const samplesOf = (position: ShardPosition, { tally, findings }: SweepResult): readonly number[] => {
+  const { from } = runRangeOf(position)
+  const end = Math.min(from + tally.runs, findings[0]?.run ?? Number.POSITIVE_INFINITY)
+  const first = Math.max(from, 1)
+  return Array.from({ length: Math.min(end - first, Math.ceil(maxSamples / position.of)) }, (_, nth) => first + nth)
+}
+
 const writeShard = (path: string, shard: Omit<Shard, "format">): Result.Result<void, string> => {
   const json = canonicalJson(Schema.encodeSync(ShardJson)({ format: shardFormat, ...shard }))
   return writeOutput(path, `${json}\n`)
@@ -78,6 +88,9 @@ export const runShard = Effect.fnUntraced(function* (
   if (isInterrupted)
     return yield* Effect.andThen(note(`interrupted, so ${quote(path)} was not written`), exitWith(exitCodes.unknown))
   const { swept } = sum
+  // The hash of the code covers all that a built-in system depends on.
+  if (options.load.length > 0)
+    onSources(yield* Effect.forEach(samplesOf(position, swept), (nth) => sourceOfRun(scenario, options.batch, nth)))
   yield* accept(writeShard(path, { ...position, sources, swept, isRepeatable }))
   const found = swept.findings.length === 0 ? "" : `, ${swept.findings.length} failed`
   yield* Console.log(
