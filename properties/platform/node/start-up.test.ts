@@ -37,6 +37,7 @@ describe("a start that fails ends the search with the program's own error", () =
     [50, { db }],
     [3000, { db }],
     [15_000, {}],
+    [8000, { db }],
   ])("if it throws after %i ms", async (millis, others) => {
     const app = () => sleep(millis).then(() => Promise.reject(new Error("no such table")))
     expect(await findingOf(app, others)).toMatch(/^app: Error: no such table/)
@@ -56,6 +57,11 @@ describe("a start that fails ends the search with the program's own error", () =
 it("the error of a worker's rare job postpones no call", async () => {
   const cron = () => sleep(45_000).then(() => void execSync("ls"))
   expect(await readyMillis(scenarioWith({ app: sleeping(() => 50), cron }))).toBe(100)
+})
+
+it("nor does it if the server starts slowly", async () => {
+  const cron = () => sleep(45_000).then(() => void execSync("ls"))
+  expect(await readyMillis(scenarioWith({ app: sleeping(() => 2000), cron }))).toBeLessThan(3000)
 })
 
 describe("a saved input", () => {
