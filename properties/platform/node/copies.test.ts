@@ -55,8 +55,18 @@ describe("a result", () => {
   })
 
   it.for([
-    { result: () => ({ body: Promise.resolve(1) }), warning: 'has a promise in its field "body"' },
-    { result: () => [Promise.resolve(1)], warning: "has a promise in a list" },
+    { result: () => ({ body: Promise.resolve(1) }), place: 'its field "body"' },
+    { result: () => [Promise.resolve(1)], place: "a list" },
+  ])("with a promise in $place is a defect", async ({ result, place }) => {
+    const { invariants } = await simulate(idle, result)
+    expect(invariants[0]?.violation?.because).toContain(`the result of "call" has a promise in ${place}; add await`)
+  })
+
+  it("with headers is no defect", async () => {
+    expect((await simulate(idle, () => ({ headers: new Headers({ a: "1" }) }))).verdict).toBe("holds")
+  })
+
+  it.for([
     { result: () => new Account(), warning: "is an object of the type Account" },
     { result: () => new (class Savings extends Account {})(), warning: "is an object of the type Savings" },
     {
@@ -104,9 +114,9 @@ describe("a fact", () => {
     expect(invariants[0]?.violation?.because).toContain('the fact "paid" has a cycle')
   })
 
-  it("with a promise gets a warning", async () => {
-    const { warnings } = await simulate({ server: ({ record }) => record("paid", Promise.resolve(1)) }, () => {})
-    expect(warnings).toEqual(['The fact "paid" is a promise, which invariants see as {}. Add await.'])
+  it("with a promise is a defect", async () => {
+    const { invariants } = await simulate({ server: ({ record }) => record("paid", Promise.resolve(1)) }, () => {})
+    expect(invariants[0]?.violation?.because).toContain('the fact "paid" is a promise; add await')
   })
 })
 
@@ -134,8 +144,8 @@ describe("the final read of noLostWrites", () => {
     expect(invariants).toMatchObject([{ verdict: "unknown", undecided: expect.stringContaining("has a cycle") }])
   })
 
-  it("with promises gets a warning", async () => {
-    const { warnings } = await runWith(() => [Promise.resolve(1)])
-    expect(warnings).toEqual([expect.stringContaining("final read of noLostWrites has a promise in a list")])
+  it("with promises decides nothing", async () => {
+    const { invariants } = await runWith(() => [Promise.resolve(1)])
+    expect(invariants[0]?.undecided).toContain("final read of noLostWrites has a promise in a list")
   })
 })

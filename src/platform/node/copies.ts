@@ -32,7 +32,7 @@ const hasMembers = (value: object): boolean => {
   return Object.getOwnPropertyNames(value).some((name) => name !== "constructor") || hasMembers(prototype)
 }
 
-/** Whether JSON copies a value as `{}`, although it has contents: a promise, an iterator, `Headers`, or a class with private fields. */
+/** Whether JSON copies a value as `{}`, although it has contents: an iterator, `Headers`, or a class with private fields. */
 const isOpaque = (value: unknown): value is object => {
   if (!Predicate.isObject(value) || isTypedArray(value) || isBoxedPrimitive(value)) return false
   return Object.keys(value).length === 0 && (tagOf(value) !== "Object" || hasMembers(value))
@@ -44,14 +44,16 @@ const placeOf = (key: string): string => {
   return /\d/.test(key) ? "a field" : `its field "${key}"`
 }
 
+const locate = (what: string, key: string, kind: string): string =>
+  key === "" ? `${what} is ${kind}` : `${what} has ${kind} in ${placeOf(key)}`
+
 const warningAbout = (what: string, key: string, value: object): string => {
   const type = tagOf(value) === "Object" ? value.constructor.name : tagOf(value)
-  const [kind, advice] = isPromise(value)
-    ? ["a promise", "Add await"]
-    : [`an object of the type ${type}`, "Use plain data"]
-  const place = key === "" ? `is ${kind}` : `has ${kind} in ${placeOf(key)}`
-  return `The ${what} ${place}, which invariants see as {}. ${advice}.`
+  return `The ${locate(what, key, `an object of the type ${type}`)}, which invariants see as {}. Use plain data.`
 }
+
+/** A promise hides the very value that the invariants are meant to check. */
+class MissingAwait extends Error {}
 
 /**
  * Copies a value of a program, and calls `warn` with a sentence for each part that it loses. `what` names the value, as in
@@ -59,6 +61,7 @@ const warningAbout = (what: string, key: string, value: object): string => {
  */
 export const copyOf = (what: string, value: unknown, warn: (sentence: string) => void): unknown => {
   const replace = (key: string, original: unknown): unknown => {
+    if (isPromise(original)) throw new MissingAwait(`the ${locate(what, key, "a promise")}; add await`)
     const each = keepLossy(original)
     if (isOpaque(each)) warn(warningAbout(what, key, each))
     return each
@@ -66,6 +69,7 @@ export const copyOf = (what: string, value: unknown, warn: (sentence: string) =>
   try {
     return JSON.parse(JSON.stringify(value, replace) ?? "null")
   } catch (error) {
+    if (error instanceof MissingAwait) throw error
     const [cause] = String(Object(error).message ?? error).split("\n")
     const problem = cause?.includes("circular")
       ? "has a cycle, so JSON cannot copy it"

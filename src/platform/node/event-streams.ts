@@ -51,7 +51,7 @@ export interface NodeSystemEvents<Inputs> {
   /**
    * Emits when the client's function returns. `response` is its result, copied as JSON. NaN, infinities and bigints become strings, and
    * a Set or a Map becomes an array. An error keeps its `name` and `message`, and a response of `fetch` its `ok` and `status`. A result with a
-   * cycle, such as a response of axios, violates `no-defects`.
+   * promise, or with a cycle as in a response of axios, violates `no-defects`.
    */
   readonly successes: <Name extends keyof Inputs & string>(
     name: Name,
@@ -66,6 +66,7 @@ export interface NodeSystemEvents<Inputs> {
    * Creates an invariant about the final state. `check` runs on a client after the faults have stopped, and receives the operations in the
    * order in which they ended. It returns a sentence if the invariant is violated, and otherwise nothing or `false`. If it throws or takes
    * longer than `timeout`, it is retried up to 60 times, 1 s apart, for at most 2 minutes. Then it is violated, with its last error.
+   * If an assertion fails and a retry passes, the verdict is unknown.
    */
   readonly atEnd: (
     description: string,
@@ -141,8 +142,9 @@ const uncheckedEventsOf = (
     return events(kinds, to, tags, name)
   },
   atEnd: (description, check, options) => {
+    const failure = (cause: unknown) => ({ reason: failureOf(cause).reason, cause })
     const attempt = (history: readonly Completion[]) =>
-      Effect.tryPromise({ try: async () => check(history.map(operationOf)), catch: failureOf })
+      Effect.tryPromise({ try: async () => check(history.map(operationOf)), catch: failure })
     return atEnd(group, description, (_, history) => Effect.flatMap(attempt(history), verdictOf), options)
   },
   noLostWrites: (description, acknowledged, stored, options) => {

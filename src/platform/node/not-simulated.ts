@@ -1,6 +1,7 @@
 /**
  * A program that uses something that is not simulated gets an ordinary error, and often has a fallback. If its process dies of that
- * error instead, the run ends without a verdict, because that is a gap of the simulation and no defect of the program.
+ * error instead, the run ends without a verdict, because that is a gap of the simulation and no defect of the program. If it fails a call
+ * instead, `simulator/run/gaps.ts` decides.
  */
 import { mask } from "#simulator/kit"
 import { type Gap, type Process, refuse } from "#simulator/world"
@@ -24,13 +25,29 @@ const maxTailLength = 200
 
 /** A process meets the gap of a real server, such as a Redis command, when one of its sockets reads the error. */
 export const findServerGaps = ({ incarnation, runtime }: OperatingSystem, socket: object, bytes: Uint8Array): void => {
-  const { serverGaps } = incarnation.simulation.sandbox
+  const { sandbox } = incarnation.simulation
+  const { serverGaps } = sandbox
   if (serverGaps.size === 0) return
   const tail = tails.get(socket) ?? ""
   const text = tail + Buffer.from(bytes).toString("latin1")
   tails.set(socket, text.slice(-maxTailLength))
   for (const [message, gap] of serverGaps)
-    if (text.includes(message, tail.length - message.length + 1)) runtime?.onGap(gap, message)
+    if (text.includes(message, tail.length - message.length + 1)) {
+      sandbox.encounter(gap)
+      runtime?.onGap(gap, message)
+    }
+}
+
+const serverError = /^HTTP\/1\.[01] 5/
+
+/** Notices an error response to an operation that may have met a gap. Its client may return that response as a result. */
+export const findErrorResponse = ({ incarnation: { simulation } }: OperatingSystem, bytes: Uint8Array): void => {
+  const { encounters, errorResponses } = simulation.sandbox
+  if (encounters.length === 0) return
+  const text = Buffer.from(bytes).toString("latin1")
+  // GraphQL, for example, has the status 200 and quotes the error.
+  if (serverError.test(text) || text.includes("cannot be used in a simulation"))
+    errorResponses.add(simulation.runningCause().operation)
 }
 
 /** The messages of an error and of those that it wraps. */
@@ -80,9 +97,10 @@ export class Gaps {
 
   /** Runs the body of a module. A package that gets to its end has a fallback for what it has tried. */
   evaluate<A>(file: FileCode, body: () => A): A {
-    const before = this.#last
+    const { encounters } = this.#process.simulation.sandbox
+    const [last, count] = [this.#last, encounters.length]
     const result = body()
-    if (isInPackage(file.path)) this.#last = before
+    if (isInPackage(file.path)) [this.#last, encounters.length] = [last, count]
     return result
   }
 

@@ -89,6 +89,8 @@ export interface Checker {
    * stopped.
    */
   waits?(): string | undefined
+  /** For `eventually`: whether the condition may well be met, and the trace only does not show it. Its deadline then gives no verdict. */
+  isUnobserved?(): boolean
   /** For `eventually`: the evidence that the condition is still unmet. */
   pending?(): ViolationDetails
   /** Whether an operation is exempt from the invariant, so that its final check must not repeat it. */
@@ -112,6 +114,8 @@ export interface CheckerContext {
     readonly region: string
     readonly client: boolean
   }[]
+  /** The nodes that are real servers, such as Postgres. @internal */
+  readonly realServers?: readonly string[]
   readonly roles?: readonly string[] | undefined
   /** The nodes that are healed after faults have stopped. */
   readonly core: readonly string[]

@@ -5,7 +5,7 @@
  * of earlier incarnations before it starts a transaction. As in WAL mode, a transaction reads a snapshot, and only one can write.
  */
 import type { DatabaseSync, SQLInputValue, StatementSync } from "node:sqlite"
-import { refuse } from "#simulator/world"
+import { notSimulated, refuse } from "#simulator/world"
 import type { OperatingSystem } from "../os.ts"
 import { type Functions, nativeStatement } from "./functions.ts"
 import { type LoggedStatement, sqliteError, type Transaction, type TransactionLog } from "./transaction-log.ts"
@@ -27,6 +27,14 @@ const versionQuery = `SELECT concat_ws(' ', total_changes(), schema_version, use
 
 /** The connection that holds the write lock of each file, by inode number. */
 const writeLocks = () => new Map<number, FileConnection>()
+
+/** No simulated time passes during a synchronous call, so a writer cannot wait. It gets the error of a timeout that is over. */
+const busyTimeout = (): Error =>
+  notSimulated(
+    "the busy timeout of SQLite",
+    "retry after SQLITE_BUSY, or do not await inside a transaction that writes",
+    { error: sqliteError("locked") },
+  )
 
 export class FileConnection {
   /** The journal mode that the program has chosen. The in-memory database ignores it. */
@@ -133,10 +141,17 @@ export class FileConnection {
     } catch (error) {
       if ((error as { readonly errcode?: number }).errcode !== readOnlyCode) throw error
       this.#statements.pop()
-      throw sqliteError(this.#isReadOnly ? "readOnly" : "locked")
+      if (this.#isReadOnly) throw sqliteError("readOnly")
+      throw this.#wouldWaitFor(holder) ? busyTimeout() : sqliteError("locked")
     } finally {
       this.#query("PRAGMA query_only = OFF")
     }
+  }
+
+  /** SQLite does not wait in a transaction that has already read, and a process that waits cannot release its own lock. */
+  #wouldWaitFor(holder: FileConnection): boolean {
+    const hasRead = this.#statements.some(({ sql }) => !controls.test(sql))
+    return holder.#os !== this.#os && !hasRead && Number(this.#query("PRAGMA busy_timeout")) > 0
   }
 
   /** Rolls back and throws as soon as the transaction has changed something, so that it never commits. */

@@ -1,0 +1,140 @@
+/** A violation that rests on a call which has failed at a gap of the simulation is no verdict. A harmless gap hides no bug. */
+import assert from "node:assert"
+import { generateKeyPairSync } from "node:crypto"
+import { createServer } from "node:http"
+import * as fc from "fast-check"
+import { describe, expect, it } from "vitest"
+import { defineNodeSystem, type NodeSystemEvents } from "#platform/node"
+import { outsidePromises } from "#simulator/kernel"
+import { type InvariantSpec, never } from "#simulator/kit"
+import { defineScenario, run } from "#simulator/run"
+import { sleep } from "../network/simulate.ts"
+
+const gap = () => void generateKeyPairSync("ed25519")
+const fallback = () => {
+  try {
+    gap()
+  } catch {}
+}
+const bug = () => {
+  throw new Error("a bug")
+}
+
+const request = async (path: string) => {
+  const response = await fetch(`http://server/${path}`)
+  return { status: response.status, body: await response.text() }
+}
+const get = async (path: string) => {
+  const { status, body } = await request(path)
+  if (status !== 200) throw new Error(`status ${status}`)
+  return body
+}
+
+type Invariant = (events: NodeSystemEvents<{ call: string }>) => InvariantSpec
+
+/** Requests each path in turn, from a server that responds to an error with the status 500. */
+const resultOf = async (
+  handlers: Record<string, () => unknown>,
+  invariant: Invariant,
+  { paths = Object.keys(handlers), call = get as (path: string) => Promise<unknown> } = {},
+) => {
+  const server = () =>
+    createServer(async ({ url = "" }, response) => {
+      try {
+        response.end(String(await handlers[url.slice(1)]?.()))
+      } catch {
+        response.writeHead(500).end()
+      }
+    }).listen(80)
+  const system = defineNodeSystem({
+    name: "test",
+    description: "A test.",
+    nodes: { server },
+    calls: { call: fc.constant("") as fc.Arbitrary<string> },
+    client: () => ({ call }),
+    invariants: (events) => ({ rule: invariant(events) }),
+  })
+  const calls = paths.map((input, nth) => ({ at: 100 * (nth + 1), client: 1, call: { _tag: "call", input } }))
+  const scenario = defineScenario({ system, name: "test/script", script: { calls, calmAt: 1000, until: 400_000 } })
+  const result = await outsidePromises(() => run(scenario, scenario.script(1), { stopAtViolation: true }))
+  return { verdict: result.verdict, undecided: result.invariants[0]?.undecided }
+}
+
+const up: Invariant = ({ available }) => available("Calls succeed.")
+const solvent: Invariant = ({ successes }) =>
+  never("No balance is negative.", successes("call"), ({ response }) => Number(response) < 0 && "it is negative")
+const blamesGap = {
+  verdict: "unknown",
+  undecided: expect.stringMatching(/not simulated, generateKeyPairSync.* at .*call-gaps/),
+}
+const violated = { verdict: "violated" }
+
+describe("a gap on the way of a call", () => {
+  it("does not make a service unavailable", async () => {
+    expect(await resultOf({ gap }, up)).toEqual(blamesGap)
+    expect(await resultOf({ later: () => sleep(10).then(gap) }, up)).toEqual(blamesGap)
+  })
+
+  it("is found behind another service", async () => {
+    expect(await resultOf({ outer: () => get("gap"), gap }, up, { paths: ["outer"] })).toEqual(blamesGap)
+  })
+
+  it("is found if the client returns the error response", async () => {
+    const noErrors: Invariant = ({ successes }) =>
+      never("No errors.", successes("call"), ({ response }) => Object(response).status === 500 && "it is 500")
+    expect(await resultOf({ gap }, noErrors, { call: request })).toEqual(blamesGap)
+    expect(await resultOf({ bug }, noErrors, { call: request })).toEqual(violated)
+  })
+
+  it("does not fail a final check", async () => {
+    const reads: Invariant = ({ atEnd }) => atEnd("It can be read.", async () => void (await get("gap")))
+    expect(await resultOf({ gap }, reads, { paths: ["other"] })).toEqual(blamesGap)
+  })
+})
+
+describe("a real bug is a violation", () => {
+  it("if the call has met a gap with a fallback, and has a wrong result", async () => {
+    expect(await resultOf({ balance: () => fallback() ?? -1 }, solvent)).toEqual(violated)
+  })
+
+  it.each([
+    ["works", "fails"],
+    ["fails", "works"],
+  ])("if every call meets a gap with a fallback: one %s, and the next %s", async (...paths) => {
+    const handle = (next: () => unknown) => () => fallback() ?? next()
+    expect(await resultOf({ works: handle(() => 1), fails: handle(bug) }, up, { paths })).toEqual(violated)
+  })
+
+  it("if another call has failed at a gap", async () => {
+    expect(await resultOf({ gap, balance: () => -1 }, solvent)).toEqual(violated)
+  })
+
+  it("if background work meets a gap during the call", async () => {
+    const handlers = { start: () => void setInterval(fallback, 20), slow: () => sleep(50).then(bug) }
+    expect(await resultOf(handlers, up)).toEqual(violated)
+  })
+})
+
+describe("a final check that fails at first", () => {
+  const failingFor = (attempts: number, fail: () => void) => {
+    let count = 0
+    const check: Invariant = ({ atEnd }) =>
+      atEnd("It is fresh.", async () => {
+        if (Number(await get("count")) <= attempts) fail()
+      })
+    return resultOf({ count: () => ++count }, check, { paths: ["other"] })
+  }
+
+  it.each([() => assert.equal(1, 2), () => expect(1).toBe(2)])("is undecided after an assertion", async (fail) => {
+    const undecided = expect.stringMatching(/return a sentence .* throw a plain error/)
+    expect(await failingFor(2, fail)).toEqual({ verdict: "unknown", undecided })
+  })
+
+  it("holds after a plain error", async () => {
+    expect(await failingFor(2, bug)).toEqual({ verdict: "holds" })
+  })
+
+  it("is violated if its assertion never passes", async () => {
+    expect(await failingFor(1000, () => assert.equal(1, 2))).toEqual(violated)
+  })
+})
