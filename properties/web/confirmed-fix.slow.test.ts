@@ -63,6 +63,7 @@ describe.skipIf(chromium === undefined)("a page", () => {
     const page = await save("shake", "replication/storm", "--design", "ack=local")
     await playFix(page)
     await untilReads(page, "headline", "✔ acknowledged-writes-survive holds")
+    expect(await textOf(page, "headline")).toContain("The run uses ack=quorum.")
     expect(await textOf(page, "headline")).not.toContain("lost")
     expect(await textOf(page, "time")).toContain("1.1")
     await expectFit(page, ["#caption"])

@@ -1,5 +1,6 @@
 /** A run to export, and its summary in text: its verdict, its design and its replay command. */
 import { designChangesOf } from "#search/report"
+import { spellDesign } from "#simulator/kit"
 import {
   type Card,
   conclusionOf,
@@ -16,19 +17,17 @@ import type { Headline } from "./diagrams/card.ts"
 import type { SiteLinks } from "./page/layout.ts"
 
 /** The verdict as a paragraph, or undefined while the run has no verdict yet. */
-export const formatVerdict = (
-  { violation, result }: Pick<Film, "violation" | "result">,
-  load: readonly string[],
-): string | undefined => {
+export const formatVerdict = ({ violation, result }: Pick<Film, "violation" | "result">): string | undefined => {
   if (violation !== undefined) {
     const note = violation.untolerated === undefined ? "" : ` The invariant is ${violation.untolerated}.`
     return `Violated: ${violation.because}.${note}`
   }
-  return (
-    result &&
-    [formatConclusion(conclusionOf(result)), ...searchAdvice(result, load)].map((each) => each.trim()).join(" ")
-  )
+  return result && formatConclusion(conclusionOf(result))
 }
+
+/** The next step after a fix has passed, as a paragraph. It is empty for any other run. */
+export const formatSearchAdvice = ({ result }: Pick<Film, "result">, load: readonly string[]): string =>
+  (result === undefined ? [] : searchAdvice(result, load)).map((line) => line.trim()).join(" ")
 
 const verdictClasses = { holds: "ok", avoided: "strong", violated: "bad", unknown: "warn" } as const
 
@@ -41,7 +40,10 @@ export const verdictClass = ({ violation, result }: Pick<Film, "violation" | "re
 /** The headline of a run that has ended without a violation. */
 export const conclusionHeadline = (result: RunResult): Headline => {
   const { headline, details } = conclusionOf(result)
-  const lead = `The run uses ${formatDesign(result.scenario, result.input)}.`
+  const { scenario, input, counterexampleTo } = result
+  // A fix is often the default design, and the reader knows it by the value that has changed.
+  const fix = counterexampleTo === undefined ? "" : spellDesign(input.design)
+  const lead = `The run uses ${fix || formatDesign(scenario, input)}.`
   return { title: headline, subtitle: "", lead, answer: details.join(" ") }
 }
 
