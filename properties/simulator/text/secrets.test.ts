@@ -91,6 +91,12 @@ describe("a secret", () => {
     expect(maskData(plain)).toBe(plain)
     expect([secretIn(data), secretIn(plain)]).toEqual(["$ODD_SECRET", undefined])
   })
+
+  it("is masked in data with a cycle", () => {
+    const data: Record<string, unknown> = { secret }
+    data.self = data
+    expect(maskData(data).secret).toBe("$ODD_SECRET")
+  })
 })
 
 it("hides a password that no variable has, where its place gives it away", () => {

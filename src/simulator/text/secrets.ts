@@ -150,19 +150,19 @@ export const mask = (text: string): string => {
   return done === 0 ? text : masked + text.slice(done)
 }
 
-/** Masks the strings and keys of arrays and plain objects. Data without a secret is returned itself, and not copied. */
-export const maskData = <A>(data: A): A => {
-  if (spellings.size === 0) return data
-  if (typeof data === "string") return mask(data) as A
-  if (Array.isArray(data)) {
-    const items = data.map(maskData)
-    return items.every((item, nth) => Object.is(item, data[nth])) ? data : (items as A)
-  }
-  if ((data as object | undefined)?.constructor !== Object) return data
-  const fields = Object.entries(data as object)
-  const masked = maskData(fields)
-  return masked === fields ? data : (Object.fromEntries(masked) as A)
+/** `ancestors` are the objects that contain `data`. The fields of a user's error may form a cycle. */
+const maskWithin = (data: unknown, ancestors: readonly unknown[]): unknown => {
+  if (typeof data === "string") return mask(data)
+  const isList = Array.isArray(data)
+  if ((!isList && data?.constructor !== Object) || ancestors.includes(data)) return data
+  const [items, path] = [isList ? data : Object.entries(data as object), [...ancestors, data]]
+  const masked = items.map((item) => maskWithin(item, path))
+  if (masked.every((item, nth) => Object.is(item, items[nth]))) return data
+  return isList ? masked : Object.fromEntries(masked as [string, unknown][])
 }
+
+/** Masks the strings and keys of arrays and plain objects. Data without a secret is returned itself, and not copied. */
+export const maskData = <A>(data: A): A => (spellings.size === 0 ? data : (maskWithin(data, []) as A))
 
 /** A variable whose secret is in plain data, such as `$API_KEY`. Such data cannot be stored, because its masked form would not replay. */
 export const secretIn = (data: unknown): string | undefined => {

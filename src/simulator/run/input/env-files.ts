@@ -4,7 +4,7 @@ import { dirname, join, resolve } from "node:path"
 import { parseEnv } from "node:util"
 import * as Result from "effect/Result"
 import { isEnvFile, noteEnvironment, noteVariables } from "#simulator/text"
-import type { Scenario } from "../scenario/scenario.ts"
+import type { Scenario, ScenarioSetup } from "../scenario/scenario.ts"
 
 /** The levels of subfolders that are searched, as for `apps/api/.env`. */
 const maxDepth = 2
@@ -37,12 +37,17 @@ const noteFoldersFrom = (folder: string, depth: number): void => {
   if (dirname(folder) !== folder) noteFoldersFrom(dirname(folder), 0)
 }
 
-const known = new WeakSet<Scenario["script"]>()
+/** Each scenario has its own `topology`, which its copies share. */
+const known = new WeakSet<ScenarioSetup["topology"]>()
 
 /** Notes `process.env`, and the env files in, below and above the working directory and the folder of a user's system. */
-export const noteSecretsOf = ({ system, script, file = system.file }: Scenario): void => {
-  if (file === undefined || known.has(script)) return
-  known.add(script)
+export const noteSecretsOf = ({
+  system,
+  topology,
+  file = system.file,
+}: ScenarioSetup & Partial<Pick<Scenario, "file">>): void => {
+  if (file === undefined || known.has(topology)) return
+  known.add(topology)
   noteEnvironment()
   // A page has no files.
   attempt(() => {
