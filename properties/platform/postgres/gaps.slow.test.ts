@@ -49,6 +49,17 @@ describe.skipIf(findPostgres() === undefined)("the Postgres node", () => {
       await expectGap(gap, items, `sql: ${policy}`)
     })
 
+    it("accepts an unknown user if it only hides the private tables of a package", async () => {
+      const queue = "CREATE SCHEMA queue; CREATE TABLE queue.jobs (); ALTER TABLE queue.jobs ENABLE ROW LEVEL SECURITY"
+      expect(await valuesOf([items, queue], `sql: ${count}`)).toEqual([1])
+      for (const other of [
+        "CREATE POLICY own ON queue.jobs USING (false)",
+        "ALTER TABLE queue.jobs FORCE ROW LEVEL SECURITY",
+        "ALTER TABLE items ENABLE ROW LEVEL SECURITY",
+      ])
+        await expectGap("with the unknown user", [items, queue, other], `sql: ${count}`)
+    })
+
     it("applies the policies to a role, and not to a superuser", async () => {
       const setup = [items, policy, "CREATE ROLE app LOGIN; GRANT SELECT ON items TO app"]
       expect(await valuesOf(setup, [`sql: ${count}`, `postgres://postgres@db/shop ${count}`])).toEqual([0, 1])
@@ -67,6 +78,14 @@ describe.skipIf(findPostgres() === undefined)("the Postgres node", () => {
     expect(await valuesOf("", "sql: DROP DATABASE IF EXISTS shop")).toEqual([])
   })
 
+  it("finds a table by the full name that the information schema gives it", async () => {
+    const setup = [items, "CREATE SCHEMA shop; CREATE TABLE shop.items ()"]
+    const names = `SELECT format('%I.%I.%I', table_catalog, table_schema, table_name)::regclass::text
+      FROM information_schema.tables WHERE table_name = 'items' ORDER BY 1`
+    const calls = [`sql: ${names}`, "sql: SELECT 'shop.items'::text::regclass::text"]
+    expect(await valuesOf(setup, calls)).toEqual(["items", "shop.items", "shop.items"])
+  })
+
   describe("has the simulated clock", () => {
     it.each([
       ["a literal without a cast", "SELECT 'now'"],
@@ -80,6 +99,11 @@ describe.skipIf(findPostgres() === undefined)("the Postgres node", () => {
       ]
       const call = `sql: SELECT count(*)::int, 'now' FROM (SELECT now() INTERSECT ${select}) same`
       expect(await valuesOf(setup, call)).toEqual([1, "now"])
+    })
+
+    it("without changing the messages of a function with dynamic SQL", async () => {
+      const setup = plpgsql("FUNCTION note() RETURNS text", "EXECUTE 'SELECT 1'; RETURN 'set to CURRENT_DATE'")
+      expect(await valuesOf(setup, "sql: SELECT note()")).toEqual(["set to CURRENT_DATE"])
     })
 
     it("in a default, which is a constant unless it goes through text", async () => {
@@ -190,6 +214,15 @@ describe.skipIf(findPostgres() === undefined)("the Postgres node", () => {
       const undone = `sql: BEGIN; LOCK items; ${add}; SELECT pg_sleep(1); ROLLBACK`
       const result = await running(setup, [`sessions: ${sessions}`, undone], "", watch)
       expect([statesOf(result), result.defect]).toEqual([[0, 1, 2], undefined])
+    })
+
+    it("the tables on the search path of the administrator", async () => {
+      const setup = [
+        items,
+        "CREATE SCHEMA shop; CREATE TABLE shop.items AS TABLE items",
+        "ALTER ROLE postgres SET search_path = shop",
+      ]
+      expect(statesOf(await running(setup, `sql: ${add}`, "", watch))).toEqual([0, 1])
     })
 
     it("these states without a trace of it in the responses", async () => {

@@ -101,6 +101,24 @@ describe.skipIf(findPostgres() === undefined)("beside a real database", () => {
       expect(written).not.toHaveBeenCalled()
     })
 
+    it("can combine the port of its URL with a redirected host", async () => {
+      errorOutput()
+      expect(await usersAfter((url) => shell(`"$0" -p ${new URL(url).port} -c "$1"`))).toEqual(["migrated"])
+    })
+
+    it.each([
+      ["", ""],
+      ["true", ""],
+      ["0", "0"],
+    ])("sees a switch for TLS that is off, however it tests that: %j", async (DB_SSL, expected) => {
+      stubEnv({ DB_PORT: port, DB_SSL })
+      const setup = (url: string) => {
+        expect(process.env.DB_SSL).toBe(expected)
+        shell(`"$0" "${url}" -c "$1"`)
+      }
+      expect(await usersAfter(setup)).toEqual(["migrated"])
+    })
+
     it("leaves other variables alone", async () => {
       const others = { DB_IMPORT: "yes", DB_SERVER_VERSION: "15", REDIS_DB_HOST: "cache", API_URL: "https://api" }
       stubEnv(others)
@@ -130,7 +148,9 @@ describe.skipIf(findPostgres() === undefined)("beside a real database", () => {
         AS $$ BEGIN EXECUTE format('COPY (SELECT 1) TO %L', '${file}'); END $$;
       CREATE ROLE boss SUPERUSER LOGIN; CREATE ROLE exporter LOGIN IN ROLE pg_write_server_files;
       CREATE TABLE seeds (line text); COPY seeds FROM '${file}';
-      CREATE TABLE parents (id int PRIMARY KEY); CREATE TABLE children (id int REFERENCES parents)`
+      CREATE TABLE parents (id int PRIMARY KEY); CREATE TABLE children (id int REFERENCES parents);
+      CREATE TABLE audit (); REVOKE ALL ON audit FROM postgres;
+      CREATE FUNCTION one() RETURNS int RETURN 1; REVOKE ALL ON FUNCTION one FROM PUBLIC, postgres`
     const call = (...calls: [string, ...string[]]) => simulate(probing(calls, "", { setup: setup() }))
     const copy = `COPY (SELECT 1) TO '${file}'`
 
@@ -145,6 +165,8 @@ describe.skipIf(findPostgres() === undefined)("beside a real database", () => {
       `sql: SELECT pg_read_file('${file}')`,
       "sql: CREATE EXTENSION dblink; SELECT dblink_exec('REAL', 'DELETE FROM users')",
       `postgres://postgres@db/shop RESET ROLE; ${copy}`,
+      `sql: SELECT set_config('role', rolname, false) FROM pg_roles WHERE rolsuper; ${copy}`,
+      `sql: DO $$ BEGIN EXECUTE 'CREATE ROLE other; ' || format('COPY (SELECT 1) TO %L', '${file}'); END $$`,
       `postgres://boss@db/shop ${copy}`,
       `postgres://exporter@db/shop ${copy}`,
       `sql: CREATE ROLE later SUPERUSER; GRANT pg_write_server_files TO later; SET ROLE later; ${copy}`,
@@ -153,8 +175,14 @@ describe.skipIf(findPostgres() === undefined)("beside a real database", () => {
       expect(defect).toContain("c1 used a real file, program or server in SQL")
     })
 
-    it("gets no verdict from a right that only a superuser has", async () => {
-      const { defect } = await call("sql: ALTER SYSTEM SET work_mem = '1MB'")
+    it.each([
+      "ALTER SYSTEM SET work_mem = '1MB'",
+      "DELETE FROM pg_enum",
+      "GRANT postgres TO exporter",
+      "ALTER TABLE children DISABLE TRIGGER ALL, ADD n int",
+      "DO $$ DECLARE sql text = 'CREATE EXTENSION pageinspect'; BEGIN EXECUTE sql; END $$",
+    ])("gets no verdict from a right that only a superuser has: %s", async (sql) => {
+      const { defect } = await call(`sql: ${sql}`)
       expect(defect).toContain("c1 used a statement that needs a superuser")
     })
 
@@ -169,6 +197,10 @@ describe.skipIf(findPostgres() === undefined)("beside a real database", () => {
         "sql: ALTER DATABASE shop SET app.mode = 'test'; ALTER ROLE boss SET lock_timeout = '1s'": [],
         "postgres://boss@db/shop ALTER TABLE seeds ADD n int; SELECT current_setting('app.mode')": [["test"]],
         "sql: SELECT set_config('session_replication_role', 'replica', false), current_user": [["replica", "postgres"]],
+        [`sql: DO $$ BEGIN EXECUTE format('ALTER TABLE %I ENABLE TRIGGER ALL', 'children'); EXECUTE 'CREATE ROLE ' || 'tenant';
+          EXECUTE 'CREATE EXTENSION pageinspect;'; END $$; SET ROLE tenant; SELECT current_user`]: [["tenant"]],
+        "sql: ALTER TABLE parents OWNER TO exporter; ALTER FUNCTION export() OWNER TO exporter": [],
+        "sql: TRUNCATE audit; SELECT one()": [[1]],
         "postgres://exporter@db/shop CREATE ROLE other": expect.stringContaining("permission denied to create role"),
       }
       const result = await call(...(Object.keys(answers) as [string]))

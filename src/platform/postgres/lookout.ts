@@ -50,11 +50,16 @@ export class Lookout {
     if (name !== database.name) this.#node.endRun(silentGaps.secondDatabase(database.name, name))
   }
 
-  /** Whether policies apply to a user depends on its role, which only `setup` can say. */
+  /**
+   * Whether policies apply to a user depends on its role, which only `setup` can say. A table without policies in a schema without
+   * grants, as a job queue has them, is only for its owner.
+   */
   #expectKnownUsers(): void {
     const [user] = [...this.#node.sessions.values()].flatMap(({ unknownUser }) => unknownUser ?? [])
     if (user === undefined) return
     const [table] = this.#query(`select relname from pg_class where relrowsecurity
+      and (relforcerowsecurity or oid in (select polrelid from pg_policy)
+        or relnamespace in (select oid from pg_namespace where nspacl is not null or nspname = 'public'))
       and not exists (select from pg_depend where objid = oid and deptype = 'e') order by oid`)
     if (table !== undefined) this.#node.endRun(silentGaps.unknownUser(user, table))
   }

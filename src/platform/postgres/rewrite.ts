@@ -56,11 +56,18 @@ type Place = "request" | "body" | "dynamic body" | "piece"
 
 const placeOf = (body: string): Place => (/\bexecute\b/i.test(withoutLiterals(body)) ? "dynamic body" : "body")
 
+/** Whether a string after this code is a message or a value, and so no piece of dynamic SQL. */
+const isData = (before: string): boolean => {
+  const statement = withoutLiterals(before).split(";").at(-1) ?? ""
+  return /\b(?:raise|return|insert|update|delete)\b/i.test(statement) && !/\bexecute\b/i.test(statement)
+}
+
 type OnSet = (name: Timeout, value: string) => void
 
 const rewriteIn = (place: Place, sql: string, onSet?: OnSet): string =>
   sql.replace(tokens, (text: string, ...rest: unknown[]) => {
     const groups = rest.at(-1) as Readonly<Record<string, string | undefined>>
+    const offset = rest.at(-3) as number
     const { keyword, precision, command, timeout, value, before, string } = groups
     if (keyword !== undefined) return `"${keyword.toLowerCase()}"${precision ?? "()"}`
     if (timeout !== undefined) {
@@ -77,7 +84,7 @@ const rewriteIn = (place: Place, sql: string, onSet?: OnSet): string =>
       )
     // A single word in lower case is more likely a name, such as a key of JSON.
     if (string !== undefined && place === "dynamic body" && !/^'[a-z_]*'$/.test(string))
-      return changeString(string, (piece) => rewriteIn("piece", piece))
+      return isData(sql.slice(0, offset)) ? text : changeString(string, (piece) => rewriteIn("piece", piece))
     // The second COMMIT lets the next statement still choose its isolation level.
     if (groups.commit !== undefined && place !== "request") return `${text} ${pause} ${text}`
     if (groups.created !== undefined) return noOperation + text.replace(/[^\n]+/g, "")

@@ -8,17 +8,18 @@ import { withoutLiterals } from "./commit.ts"
 import { refusing } from "./gaps.ts"
 import { requestCode, timeouts } from "./overrides.ts"
 
-/** The role that `initdb` has created. Postgres needs it to stay a superuser. */
-const nodeRole = "snowglobe_node"
+/** The role that `initdb` has created. Postgres needs it to stay a superuser. SET ROLE cannot select a role with this reserved name. */
+export const nodeRole = "none"
 export const nodeRoleId = 10
 /** The role that runs `setup`. */
 export const administrator = "postgres"
+const administratorId = 9999
 
 /** Passes the name `postgres` to a new superuser. Its OID is fixed, so that the OIDs of `setup` start where they usually do. */
 export const separateRoles = `
   update pg_authid set rolname = '${nodeRole}' where oid = ${nodeRoleId};
   insert into pg_authid select copy.* from pg_authid node,
-    jsonb_populate_record(node, '{"oid": 9999, "rolname": "${administrator}"}') copy where node.oid = ${nodeRoleId};
+    jsonb_populate_record(node, '{"oid": ${administratorId}, "rolname": "${administrator}"}') copy where node.oid = ${nodeRoleId};
   alter database postgres owner to ${administrator}`
 
 /** The OIDs of `pg_read_server_files`, `pg_write_server_files` and `pg_execute_server_program`. Under other OIDs, they grant nothing. */
@@ -57,6 +58,16 @@ const grantSettings = `do $$ begin if current_setting('server_version_num')::int
     union all select 'snowglobe.' || unnest('{${Object.keys(timeouts)}}'::text[])) settings);
   end if; end $$;`
 
+/** A superuser keeps the privileges that were revoked from an owner. Administrators inherit them from the node's role. */
+const grantRevoked = `do $$ declare object text; begin
+  for object in
+    select 'table ' || oid::regclass from pg_class
+      where oid >= 16384 and relkind in ('r', 'p') and not has_table_privilege(${administratorId}::oid, oid, 'truncate')
+    union all select 'routine ' || oid::regprocedure from pg_proc
+      where oid >= 16384 and proacl is not null and not has_function_privilege(${administratorId}::oid, oid, 'execute')
+    union all select 'schema ' || oid::regnamespace from pg_namespace where not has_schema_privilege(${administratorId}::oid, oid, 'create')
+  loop execute format('grant all on %s to current_user', object); end loop; end $$`
+
 /** The SQL that ends the rights of `setup`. */
 export const confinement = `
   set local search_path = pg_catalog;
@@ -65,14 +76,17 @@ export const confinement = `
   create function snowglobe_as_node(text) returns void security definer language plpgsql
     as $$ begin execute $1; perform snowglobe_confine(); end $$;
   create function snowglobe_administer(statement text, tag text) returns void language plpgsql as $$ begin
-    if pg_has_role('${nodeRole}', 'usage') then perform snowglobe_as_node(statement); else execute statement; end if;
+    if pg_has_role(${nodeRoleId}::oid, 'usage') then perform snowglobe_as_node(statement); else execute statement; end if;
     if tag <> '' then raise info using errcode = '${requestCode}', message = 'tag', detail = tag; end if;
   end $$;
   revoke all on function snowglobe_as_node from public;
   update pg_proc set proacl = null where prosrc ~ '^be_lo_(im|ex)port';
-  revoke all on function lo_export, lo_import(text), lo_import(text, oid) from public, ${nodeRole};
+  revoke all on function lo_export, lo_import(text), lo_import(text, oid) from public, current_user;
   ${grantSettings}
-  select snowglobe_confine()`
+  -- The queries of watch run on the node's connection, and need settings such as the search path.
+  insert into pg_db_role_setting select setdatabase, ${nodeRoleId}, setconfig from pg_db_role_setting where setrole = ${administratorId};
+  select snowglobe_confine();
+  ${grantRevoked}`
 
 const superuserStatus = (value: string): Buffer => PostgresWire.encode("S", "is_superuser", value)
 
@@ -86,17 +100,33 @@ const administrative = [
   String.raw`create\s+foreign\s+data\s+wrapper`,
   String.raw`alter\s+database(?=\s+postgres\s+(?:re)?set\b)`,
   String.raw`alter\s+table(?=[^;,]*able\s+trigger\s+all\s*(?:;|$))`,
+  // Only a superuser may give an object to a role that could not have created it.
+  String.raw`alter\s+(?:table|sequence|(?:materialized\s+)?view|function|procedure|type|domain|schema)(?=[^;,(]*(?:\([^;]*\))?\s+owner\s+to\b[^;,]*(?:;|$))`,
 ].join("|")
 
-/** Matches such a statement, or a DO, in SQL or PL/pgSQL without literals. Under the node's role, `current_user` would be wrong. */
+/** Matches such a statement, a DO or an EXECUTE, in SQL or PL/pgSQL without literals. Under the node's role, `current_user` would be wrong. */
 const statements = new RegExp(
-  String.raw`\b(?=[acd])(?<=(?:^|;|\b(?:begin|then|else|loop))\s*)(?:do\b|(?<command>${administrative})\b(?![^;]*\bcurrent_(?:user|role)\b))[^;]*`,
+  String.raw`\b(?=[acde])(?<=(?:^|;|\b(?:begin|then|else|loop))\s*)(?:do\b|execute\b|(?<command>${administrative})\b(?![^;]*\bcurrent_(?:user|role)\b))[^;]*`,
   "gi",
 )
+
+const onlyStatement = new RegExp(String.raw`^\s*(?:${administrative})\b[^;]*;?\s*$`, "i")
+
+/** Rewrites an EXECUTE of PL/pgSQL whose strings make up one administrative statement. */
+const administeredExecute = (statement: string): string => {
+  const expression = statement.slice("execute".length)
+  const [template = "", ...others] = Array.from(expression.matchAll(/'((?:[^']|'')*)'/g), ([, text]) => text)
+  // The further strings of `format` are names, so they do not continue the statement.
+  const sql =
+    /^\s*format\b/i.test(expression) && !others.join().includes(";") ? template : [template, ...others].join(" ")
+  const isPlain = !/\$|\b(?:into|using)\b/i.test(withoutLiterals(expression)) && !/\bcurrent_(?:user|role)\b/i.test(sql)
+  return isPlain && onlyStatement.test(sql) ? `perform snowglobe_administer(${expression}\n, '')` : statement
+}
 
 /** Rewrites the administrative statements of a request, so that the node executes them for an administrator. */
 export const administered = (sql: string, isNested = false): string => {
   const replace = (statement: string, command: string | undefined): string => {
+    if (/^execute/i.test(statement)) return isNested ? administeredExecute(statement) : statement
     if (command === undefined)
       return statement.replace(/(\$\w*\$)(.*)\1/s, (_, quote, body) => quote + administered(body, true) + quote)
     const tag = isNested ? "" : command.toUpperCase().replace(/\s+/g, " ").replace("USER", "ROLE")

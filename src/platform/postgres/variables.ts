@@ -66,34 +66,36 @@ const addressFor = (value: string, target: ProxyAddress): string | undefined => 
 const partOfAddress =
   /^(?!.*(?:REDIS|MONGO|MYSQL|MARIA))(?<family>(?:\w*_)?(?:PG|POSTGRES(?:QL)?|DB|DATABASE|SQL|RDS|TYPEORM)(?:_\w+_|_*))(?<part>HOST(?:NAME|ADDR)?|SERVER$|PORT|PASS(?:WORD)?|SSL_?(?:MODE)?)(?<suffix>_\w+)?$/i
 
+/** The value that turns a switch off: the user's own word for that, or else an empty one, because any other may count as true. */
+const offFor = (name: string, variables: readonly Variable[]): string =>
+  variables.findLast(([each, value]) => each === name && /^(?:false|0|no|off|disabled?)$/i.test(value))?.[1] ?? ""
+
 /**
  * The replacement for such a variable. Without a variable for the port, the host becomes the folder of the socket, because a tool
  * would otherwise connect to the default port of this machine.
  */
 const partFor = (
   name: string,
-  names: ReadonlySet<string>,
+  variables: readonly Variable[],
   { port, password, folder }: ProxyAddress,
 ): string | undefined => {
   const { family, part = "", suffix = "" } = partOfAddress.exec(name.toUpperCase())?.groups ?? {}
-  const hasPort = names.has(`${family}PORT${suffix}`)
+  const hasPort = variables.some(([each]) => each.toUpperCase() === `${family}PORT${suffix}`)
   if (part === "HOSTADDR") return ""
   if (/HOST|SERVER/.test(part)) return hasPort ? "127.0.0.1" : folder
   if (!hasPort) return undefined
-  if (part.startsWith("SSL")) return part.endsWith("MODE") ? "disable" : "false"
+  if (part.startsWith("SSL")) return part.endsWith("MODE") ? "disable" : offFor(name, variables)
   return part === "PORT" ? String(port) : password
 }
 
 /** The new value of each variable that can lead to a real server. */
-const replacementsFor = (variables: readonly Variable[], target: ProxyAddress): Variables => {
-  const names = new Set(variables.map(([name]) => name.toUpperCase()))
-  return Object.fromEntries(
+const replacementsFor = (variables: readonly Variable[], target: ProxyAddress): Variables =>
+  Object.fromEntries(
     variables.flatMap(([name, value]) => {
-      const replacement = addressFor(value, target) ?? partFor(name, names, target)
+      const replacement = addressFor(value, target) ?? partFor(name, variables, target)
       return replacement === undefined || name.startsWith("SNOWGLOBE_") ? [] : [[name, replacement]]
     }),
   )
-}
 
 /** What libpq needs besides the user's own variables. Without any, it would connect to the default server of this machine. */
 const defaultsFor = (variables: readonly Variable[], target: ProxyAddress): Variables => {
