@@ -52,7 +52,7 @@ export const merge = Command.make(
       }
       const difference = yield* differenceIn(shard.sources)
       if (difference !== undefined)
-        return yield* refuse(`${file} comes from ${difference}; use the same version and the same --load files`)
+        return yield* refuse(`${file} comes from ${difference}; use the same version, --load files and environment`)
       const twin = shards.findIndex((each) => each.nth === shard.nth)
       if (!deepEqual(shards[twin]?.swept, shard.swept)) {
         return yield* refuse(
