@@ -1,6 +1,5 @@
 /** A run to export, and its summary in text: its verdict, its design and its replay command. */
 import { designChangesOf } from "#search/report"
-import { spellDesign } from "#simulator/kit"
 import {
   type Card,
   conclusionOf,
@@ -42,7 +41,8 @@ export const conclusionHeadline = (result: RunResult): Headline => {
   const { headline, details } = conclusionOf(result)
   const { scenario, input, counterexampleTo } = result
   // A fix is often the default design, and the reader knows it by the value that has changed.
-  const fix = counterexampleTo === undefined ? "" : spellDesign(input.design)
+  const changed = counterexampleTo === undefined ? [] : Object.entries(input.design)
+  const fix = changed.map(([choice, value]) => `${choice}=${value}`).join(" ")
   const lead = `The run uses ${fix || formatDesign(scenario, input)}.`
   return { title: headline, subtitle: "", lead, answer: details.join(" ") }
 }
