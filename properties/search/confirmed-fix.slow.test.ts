@@ -108,6 +108,9 @@ describe("the terminal UI", () => {
     expect(user.does("s").navigator.top?._tag).toBe("search")
   })
 
+  it("says how to reach the violation of a counterexample that has just opened", () =>
+    expect(open(lostWrite()).does("enter").screen).toContain("Press space to play it."))
+
   it("claims no fix if the user has stopped the faults before the violation", () => {
     const user = open(lostWrite())
     const controller = controllerOf(user)

@@ -61,26 +61,38 @@ const verdictLines = (result: RunResult): readonly string[] => {
 export const earlierDesignOf = ({ designRuns, otherwise }: SessionResult): string | undefined =>
   otherwise && designRuns.findLast(({ verdict }) => verdict === "violated")?.label
 
+const commandLines = (result: RunResult, load: readonly string[]): readonly string[] => [
+  formatReplay(result, load),
+  ...searchAdvice(result, load),
+]
+
+/** The verdict of the design that the user has tried after a violation. It has no lines unless that design ends the violation. */
+export const formatFixSummary = (
+  { designRuns, otherwise }: SessionResult,
+  load: readonly string[],
+): readonly string[] =>
+  otherwise === undefined
+    ? []
+    : [
+        "",
+        `with ${designRuns.at(-1)?.label}: ${otherwise.verdict}`,
+        ...verdictLines(otherwise),
+        ...commandLines(otherwise, load),
+      ]
+
 /** The text that is printed after a session. `load` has the files of `--load`, for the commands. */
 export const formatSessionSummary = (ending: SessionResult, load: readonly string[]): readonly string[] => {
-  const { result, designRuns, otherwise } = ending
+  const { result, designRuns } = ending
   const { scenario, input, verdict } = result
   const faults = formatFaults(result)
   const earlier = earlierDesignOf(ending)
-  const commandsOf = (each: RunResult) => [formatReplay(each, load), ...searchAdvice(each, load)]
-  const ofFix = otherwise && [
-    "",
-    `with ${designRuns.at(-1)?.label}: ${otherwise.verdict}`,
-    ...verdictLines(otherwise),
-    ...commandsOf(otherwise),
-  ]
   return [
     `${scenario.name}, seed ${input.seed}, ${formatSeconds(input.calmAt)} s: ${verdict}${earlier ? ` with ${earlier}` : ""}`,
     ...verdictLines(result),
     ...(faults === "" ? [] : [`  faults: ${faults}`]),
     ...(designRuns.length < 2 ? [] : [`  designs: ${designRuns.map(formatDesignRun).join(" │ ")}`]),
     "",
-    ...commandsOf(result),
-    ...(ofFix ?? []),
+    ...commandLines(result, load),
+    ...formatFixSummary(ending, load),
   ]
 }

@@ -44,7 +44,7 @@ const whyUnchecked = ({ scenario: { system }, invariants }: RunResult, invariant
 }
 
 /** A system that serves no client violates few invariants, so a pass must mention it. */
-const noSuccessSentence = ({ calls: { started, succeeded } }: RunResult): readonly string[] =>
+export const noSuccessSentence = ({ calls: { started, succeeded } }: RunResult): readonly string[] =>
   started > 0 && succeeded === 0 ? [`No call succeeded (${started} ${started === 1 ? "was" : "were"} made).`] : []
 
 const conclusion = (outcome: ReplayOutcome, clause: string, details: readonly string[]): Conclusion => ({
