@@ -79,6 +79,19 @@ describe("shake --tui", () => {
     expect([watched.code, watched]).toEqual([1, await plainly(...args)])
   })
 
+  it("prints the verdict of the fix that the user has played, after the report", async () => {
+    using screen = start("shake", ...register, "--design", "write=in-memory", "--tui")
+    const { at, ended } = screen
+    for (const heading of ["SEARCHING", "VIOLATED", "COUNTEREXAMPLE"]) await at(heading, enter)
+    await at("space play", " ")
+    await at("enter why", enter)
+    await at("play the fix", enter)
+    await at("The violation is gone", "q")
+    const { code, out } = await ended
+    expect(code).toBe(1)
+    expect(out).toMatch(/✗ linearizable.*with write=durable: holds ✔ linearizable holds The violation is gone/s)
+  })
+
   it("shows an unknown verdict as unknown", async () => {
     using screen = start("shake", ...register, "--runs", "2", "--tui")
     const { at, ended } = screen
