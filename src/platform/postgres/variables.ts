@@ -6,6 +6,7 @@ import { ChildProcess } from "node:child_process"
 import fs from "node:fs"
 import { dirname, join } from "node:path"
 import { parseEnv } from "node:util"
+import { isEnvFile } from "#simulator/kit"
 import { attempt } from "../node/source-files.ts"
 import { intercept } from "./fixed-globals.ts"
 
@@ -22,8 +23,6 @@ export interface ProxyAddress {
 
 export const urlOf = ({ port, password }: Omit<ProxyAddress, "folder">): string =>
   `postgres://postgres:${password}@127.0.0.1:${port}/postgres?sslmode=disable`
-
-const isEnvFile = (name: string): boolean => /^\.env|\.env(?:\.|$)/.test(name)
 
 /** The env files in a folder, and in `depth` levels of its subfolders. */
 const envFilesIn = (folder: string, depth: number): readonly string[] =>
