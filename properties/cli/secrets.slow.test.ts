@@ -18,6 +18,7 @@ writeFiles(folder, {
   "package.json": '{ "type": "module" }',
   "package-lock.json": "{}",
   ".env": "DATABASE_URL=postgres://app:qqzz-url-2-qqzz@db/shop",
+  ".config/app.env": "HIDDEN_SECRET=qqzz-hidden-4-qqzz",
   "settings.txt": `FILE_SECRET=qqzz-file-3-${"long-".repeat(20)}qqzz`,
   "service.js": `
     import { readFileSync, writeFileSync } from "node:fs"
@@ -35,16 +36,20 @@ writeFiles(folder, {
         writeFileSync("/tmp/cache", FILE_SECRET)
         record("used", { DATABASE_URL })
         console.error("cannot use", { SHELL_TOKEN })
+        console.error("nor", process.env.HIDDEN_SECRET)
         response.end(FILE_SECRET)
       }).listen(80)
     }`,
   "system.js": `
     import { createServer } from "node:http"
+    import { readFileSync } from "node:fs"
     import net from "node:net"
+    import { parseEnv } from "node:util"
     import * as fc from "fast-check"
     import { Invariant } from "snowglobe"
     import { defineNodeSystem } from "snowglobe/node"
     const { SHELL_TOKEN } = process.env
+    const hidden = parseEnv(readFileSync(".config/app.env", "utf8"))
     const auth = () => {
       createServer((_, response) => response.end()).listen(80)
       net.createServer((socket) => socket.resume()).listen(6379)
@@ -52,7 +57,7 @@ writeFiles(folder, {
     const system = (name, argument) => defineNodeSystem({
       name,
       description: "A service uses its secrets.",
-      nodes: { server: { program: "./service.js", env: { SHELL_TOKEN } }, auth },
+      nodes: { server: { program: "./service.js", env: { SHELL_TOKEN, ...hidden } }, auth },
       calls: { get: fc.constant(argument) },
       client: () => ({ get: async () => (await fetch("http://server/")).text() }),
       invariants: ({ successes }) => ({
@@ -110,6 +115,7 @@ describe("the secrets of a program", () => {
       "postgres://app:$DATABASE_URL@db/shop",
       "write /tmp/cache: $FILE_SECRET…",
       "cannot use { SHELL_TOKEN: '$SHELL_TOKEN' }",
+      "nor $HIDDEN_SECRET",
       "HELLO 3 AUTH ann ***",
       "t is $FILE_SECRET",
     ])

@@ -1,4 +1,5 @@
 /** Which values are secrets, and in which spellings they are found. All secrets here are made up. */
+import { inspect } from "node:util"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { mask, maskData, maskPasswords, noteVariables, quote, secretIn } from "#simulator/text"
@@ -21,6 +22,12 @@ describe("a variable", () => {
     ["HOOK_URL", "https://hooks.example/services/x7Kq2mWz9RtB4nLp6Vc1", "x7Kq2mWz9RtB4nLp6Vc1"],
     ["ANYTHING", "f3a9c1e07b5d42869ac4", "f3a9c1e07b5d42869ac4"],
     ["PRIVATE_KEY", "-----BEGIN KEY-----\nTWFkZSB1cA0x\nbGluZSB0d28y\n-----END KEY-----", "bGluZSB0d28y"],
+    ["DBPASS", "oak-tern-16", "oak-tern-16"],
+    ["MASTERKEY", "pear-ibis-17", "pear-ibis-17"],
+    ["APP_CREDS", "quince-elk-18", "quince-elk-18"],
+    ["VAULT_SECRET_ID", "reed-gull-19", "reed-gull-19"],
+    ["ODBC", "Server=db;Uid=ann;Pwd=sage-toad-20;", "sage-toad-20"],
+    ["DSN", "ann:teak-swan-21@tcp(db:3306)/shop", "teak-swan-21"],
   ])("%s has a secret", (name, value, secret) => {
     noteVariables({ [name]: value })
     expect(mask(`sends ${secret}.`)).toBe(`sends $${name}.`)
@@ -42,9 +49,33 @@ describe("a variable", () => {
     ["GOOGLE_APPLICATION_CREDENTIALS", "./keys/account.json"],
     ["GITHUB_SHA", "8c1f4e0a7b3d92c65e1f4a0b7d3c92e65f1a4b0c"],
     ["TOKEN", "sg1.i1ZyBIHEjOJyy0AF5NxW"],
+    ["INVARIANT", "noLostWritesAfterFailover"],
+    ["SERVICE", "OrderProcessingServiceV2"],
+    ["GITHUB_HEAD_REF", "fix/handleHTTPRetriesForOrders"],
+    ["npm_lifecycle_script", "snowglobe shake locks/storm --design token=fencing-token"],
+    ["CI_COMMIT_MESSAGE", "Retry with key=order-1234"],
+    ["TOKEN_HEADER", "Authorization"],
+    ["API_KEY_HEADER", "x-api-key"],
+    ["TOKEN_EXPIRES_IN", "30 minutes"],
+    ["PASSWORD_RESET_ROUTE", "/reset-password"],
+    ["QUEUE_KEY", "orders:pending:v1"],
+    ["LAST_COMMAND", "env PWD=/home/ann/shop make"],
   ])("%s=%s stays readable", (name, value) => {
     noteVariables({ [name]: value })
     expect(mask(`sends ${value}.`)).toBe(`sends ${value}.`)
+  })
+
+  it("whose password is the name of its user or database leaves that name readable", () => {
+    noteVariables({ STOCK_URL: "postgres://app:stock-service@db/stock-service", PGPASSWORD: "ledger_service" })
+    noteVariables({ PGUSER: "ledger_service" })
+    expect(mask("run stock-service/storm as ledger_service")).toBe("run stock-service/storm as ledger_service")
+    expect(mask("password=ledger_service")).toBe("password=$PGPASSWORD")
+    expect(mask("postgres://app:stock-service@db")).toBe("postgres://app:$STOCK_URL@db")
+  })
+
+  it("with a megabyte of letters is read without a hang", () => {
+    noteVariables({ BLOB: "a".repeat(2 ** 20) })
+    expect(mask("aaaa…")).toBe("aaaa…")
   })
 
   it("with a short value or a plain word is masked only where the text calls it a credential", () => {
@@ -65,6 +96,9 @@ describe("a secret", () => {
     JSON.stringify(secret).slice(1, -1),
     secret.replaceAll("'", "''"),
     Buffer.from(secret).toString("hex"),
+    inspect(Buffer.from(secret)).slice("<Buffer ".length, -1),
+    Buffer.from(secret).join(),
+    Buffer.from(secret).join(" "),
   ])("is found as %s", (text) => expect(mask(`<${text}>`)).toBe("<$ODD_SECRET>"))
 
   it("is found in a Basic header, after any user name", () =>
@@ -83,6 +117,8 @@ describe("a secret", () => {
 
   it("does not hide the words that it starts with", () => {
     expect(mask("order-service calls order-service-2")).toBe("order-service calls order-service-2")
+    expect(mask("retrying the order... or the order…")).toBe("retrying the order... or the order…")
+    expect(secretIn({ note: "my order..." })).toBeUndefined()
   })
 
   it("is masked in the keys and values of data, which stays as it is", () => {

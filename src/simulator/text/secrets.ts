@@ -4,7 +4,7 @@
  * Only text for people is masked. A trace keeps the true values, so invariants and digests do not depend on what counts as secret. A
  * trace also has text that was encoded or shortened when it was recorded, so a secret is found in each of its spellings, and in part.
  */
-import { randomPartsOf, secretsOf, urlPassword } from "./secret-variables.ts"
+import { namesOf, randomPartsOf, secretsOf, urlPassword } from "./secret-variables.ts"
 
 /** One way to write the secret of a variable. */
 interface Spelling {
@@ -15,6 +15,8 @@ interface Spelling {
 
 const spellings = new Map<string, Spelling>()
 const noted = new Set<string>()
+/** A secret that is also one of these names is weak. */
+const names = new Set<string>()
 
 /** The characters of base64 that depend only on `text`, for each of its 3 positions in a longer value, such as a Basic header. */
 const inBase64 = (text: string): readonly string[] => {
@@ -26,8 +28,12 @@ const inBase64 = (text: string): readonly string[] => {
     .flatMap((each) => [each, each.replaceAll("+", "-").replaceAll("/", "_")])
 }
 
-const inHex = (text: string): string =>
-  Array.from(new TextEncoder().encode(text), (byte) => byte.toString(16).padStart(2, "0")).join("")
+/** The bytes of a text in hex, and as `console.log`, JSON and labels show a `Buffer`. */
+const asBytes = (text: string): readonly string[] => {
+  const bytes = new TextEncoder().encode(text)
+  const hex = Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0"))
+  return [hex.join(""), hex.join(" "), bytes.join(), bytes.join(" ")]
+}
 
 const inJson = (text: string): string => JSON.stringify(text).slice(1, -1)
 
@@ -53,6 +59,7 @@ export const noteVariables = (variables: Readonly<Record<string, string | undefi
   for (const [variable, text = ""] of Object.entries(variables)) {
     if (noted.has(`${variable}=${text}`)) continue
     noted.add(`${variable}=${text}`)
+    for (const name of namesOf(variable, text)) names.add(name)
     const add = (text: string, isWeak: boolean) => {
       if (spellings.has(text) && (isWeak || !spellings.get(text)?.isWeak)) return
       spellings.set(text, { variable, text, isWeak })
@@ -60,7 +67,7 @@ export const noteVariables = (variables: Readonly<Record<string, string | undefi
     }
     for (const { value, isWeak } of secretsOf(variable, text.replace(/\p{Cs}/gu, "\ufffd"))) {
       for (const each of escapedForms(value)) add(each, isWeak)
-      for (const each of [...inBase64(value), ...(isWeak ? [] : [inHex(value)])])
+      for (const each of [...inBase64(value), ...(isWeak ? [] : asBytes(value))])
         if (each.length >= minEncodedLength) add(each, false)
     }
   }
@@ -103,6 +110,10 @@ const credentialLabel =
   /(?:(?:password|passwd|pwd|pass|secret|token|api[_-]?key)\\?["']? ?[=: ] ?\\?["']?|Bearer |\bAUTH (?:\S+ )?|:\/\/[^\s:/@]*:)$/i
 const maxLabelLength = 80
 
+/** Whether a part of a secret is one of its words, such as `order` in `order-4711`. Prose has such words beside an ellipsis too. */
+const isWordOf = (secret: string, part: string): boolean =>
+  part !== secret && /^[A-Za-z][a-z]{0,10}$/.test(part) && secret.split(/[-_. ]/).includes(part)
+
 /** Extends a seed that occurs in a text at `at`. The result is a leak if it is the whole secret, a part between ellipses, or a random part. */
 const leakAt = (text: string, at: number, { spelling, offset }: Seed): Leak | undefined => {
   const { variable, text: secret, isWeak } = spelling
@@ -113,9 +124,11 @@ const leakAt = (text: string, at: number, { spelling, offset }: Seed): Leak | un
   const [hasStart, hasEnd] = [start === origin, end === origin + secret.length]
   const [before, after] = [text.slice(Math.max(0, start - maxLabelLength), start), text.slice(end, end + 3)]
   const isWholeOrCut = (hasStart || /(?:…|\.\.\.)$/.test(before)) && (hasEnd || /^(?:…|\.\.\.)/.test(after))
-  const isLeak = isWeak
-    ? hasStart && hasEnd && credentialLabel.test(before) && !/^[\w-]/.test(after)
-    : isWholeOrCut || randomPartsOf(text.slice(start, end)).length > 0
+  const part = text.slice(start, end)
+  const isLeak =
+    isWeak || names.has(secret)
+      ? hasStart && hasEnd && credentialLabel.test(before) && !/^[\w-]/.test(after)
+      : (isWholeOrCut && !isWordOf(secret, part)) || randomPartsOf(part).length > 0
   return isLeak ? { variable, start, end } : undefined
 }
 

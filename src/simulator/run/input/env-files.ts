@@ -23,7 +23,7 @@ const noteFolder = (folder: string, depth: number): void => {
   for (const entry of attempt(() => readdirSync(folder, { withFileTypes: true })) ?? []) {
     const { name } = entry
     if (entry.isDirectory()) {
-      if (depth > 0 && !/^\.|^node_modules$/.test(name)) noteFolder(join(folder, name), depth - 1)
+      if (depth > 0 && !/^(?:\.git|node_modules)$/.test(name)) noteFolder(join(folder, name), depth - 1)
     } else if (isEnvFile(name) && !template.test(name)) {
       const file = join(folder, name)
       // Reading a pipe would block.
