@@ -36,7 +36,7 @@ describe.each([dying, escaping])("a run of $name", (system) => {
 
   it("has no check mark on its saved page", () => {
     const result = run(scenario, scenario.script(1))
-    expect(verdictClass({ violation: undefined, result })).toBe(system === dying ? "bad" : "dim")
+    expect(verdictClass({ violation: undefined, result })).toBe(system === dying ? "bad" : "warn")
   })
 
   it("shows no invariant as holding in the terminal UI", () => {

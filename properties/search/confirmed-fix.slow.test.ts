@@ -69,7 +69,10 @@ describe("a counterexample that a search has saved", () => {
 
   it("passes with its fix, and still fails without it, or with a wrong one", async () => {
     await runCliInline("shake", "replication/storm", "--design", "ack=local", "--save", file)
-    expect(await runCliInline("replay", file, "--design", "ack=quorum")).toMatchObject({ code: 0, out: passes })
+    expect(await runCliInline("replay", file, "--design", "ack=quorum")).toMatchObject({
+      code: 0,
+      out: expect.stringMatching(passes),
+    })
     expect((await runCliInline("replay", file)).code).toBe(1)
     expect((await runCliInline("replay", file, "--design", "ack=memory")).code).toBe(1)
     expect((await runCliInlineJson("replay", file, "--design", "ack=quorum")).json).toMatchObject({

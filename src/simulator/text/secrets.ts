@@ -183,8 +183,8 @@ export const secretIn = (data: unknown): string | undefined => {
   return leak && `$${leak.variable}`
 }
 
-/** A password that `mask` has named stays. */
-const hidden = (password: string): string => (/^\$[A-Z_\d]+$/.test(password) ? password : "***")
+/** A password that `mask` has named stays, and so does the placeholder in an example. */
+const hidden = (password: string): string => (/^(?:\$[A-Z_\d]+|password)$/.test(password) ? password : "***")
 
 /** Like `mask`, and also hides a password that only its place gives away: in a URL, and in Redis's `AUTH` and `HELLO`. */
 export const maskPasswords = (text: string): string =>
