@@ -45,7 +45,10 @@ describe("a system definition", () => {
       { counterexamples: { "how=well": { fresh: "sg1.x" } } },
       "small: designs.how.default is well, which violates fresh; the default must be a correct design",
     ],
-    [{ invariants: {} }, 'small: designs.how.badly refers to the unknown name "fresh"; valid names: no-defects, no-busy-loops'],
+    [
+      { invariants: {} },
+      'small: designs.how.badly refers to the unknown name "fresh"; valid names: no-defects, no-busy-loops',
+    ],
     [{ parameters: {} }, 'small: calls.ask refers to the unknown name "keys"; none is defined'],
     [
       { parameters: { keys: { min: 1, max: 4, default: 9 } } },
