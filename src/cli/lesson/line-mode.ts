@@ -173,10 +173,10 @@ const runLesson = Effect.fnUntraced(function* (
     frameAt = now
   })
   const waitForEnter = Effect.andThen(io.prompt("Press Enter to continue"), countTime)
-  const told = new Set<string>()
+  const printed = new Set<string>()
   const printNewNotices = Effect.suspend(() => {
-    const notices = noticesOf(lesson).filter((notice) => !told.has(notice))
-    for (const notice of notices) told.add(notice)
+    const notices = noticesOf(lesson).filter((notice) => !printed.has(notice))
+    for (const notice of notices) printed.add(notice)
     return notices.length === 0 ? Effect.void : io.print(["", ...notices.flatMap(wrapLessonText)])
   })
   yield* io.print(formatLessonTitle(number, lesson))

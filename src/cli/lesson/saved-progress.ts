@@ -60,7 +60,7 @@ const countAnswers = (answers: string): number => answers.replaceAll(unanswered,
 
 export interface RestoredProgress {
   readonly progress: LessonProgress
-  /** Tells the student why the lesson asks again. */
+  /** The notice that says why the lesson repeats a question. */
   readonly notice?: string
 }
 
