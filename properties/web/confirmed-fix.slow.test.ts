@@ -35,7 +35,7 @@ describe.skipIf(chromium === undefined)("a page", () => {
     await page.tap(byId("open-designs"))
     await page.tap(`document.querySelector('[data-choice="${choice}"][data-value="${value}"]')`)
   }
-  /** Presses the button beside the caption until it offers the fix, and then once more. */
+  /** Presses the button beside the caption until it has started the fix. */
   const playFix = async (page: Page) => {
     for (let label = ""; label !== "Play the fix"; ) {
       await page.until(`!${byId("action")}.hidden`)

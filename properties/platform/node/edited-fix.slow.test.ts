@@ -96,7 +96,7 @@ describe("an Effect system", () => {
 })
 
 describe("a Node service", () => {
-  /** A gate that must admit nobody. Its script calls it after 200 ms. */
+  /** A gate that must admit no client. Its script calls it after 200 ms. */
   const gate = (api: string, auth = "") => `
     import { createServer } from "node:http"
     import * as fc from "fast-check"
@@ -106,7 +106,7 @@ describe("a Node service", () => {
     const serve = (respond) => createServer(async (_, response) => response.end(String(await respond()))).listen(80)
     const system = defineNodeSystem({
       name: "gate",
-      description: "A gate admits nobody.",
+      description: "A gate admits no client.",
       nodes: {
         api: { ready: /loaded/, program: async () => { ${api}; console.log("loaded") } },
         auth: async () => { ${auth}; serve(() => false) },
@@ -114,7 +114,7 @@ describe("a Node service", () => {
       calls: { enter: fc.constant(null) },
       client: () => ({ enter: async () => (await fetch("http://api/")).json() }),
       invariants: ({ successes, available }) => ({
-        blocks: always("Nobody enters.", ({ on, check }) => on(successes("enter"), ({ response }) => check(!response))),
+        blocks: always("No client enters.", ({ on, check }) => on(successes("enter"), ({ response }) => check(!response))),
         available: available("Calls succeed."),
       }),
     })
@@ -131,7 +131,7 @@ describe("a Node service", () => {
     ["only logs a line", `console.log("hello"); ${openUntilLoaded}`, ""],
     ["only slows down a node that the call does not need", openUntilLoaded, "await sleep(2000)"],
     [
-      "admits everybody while its dependency starts",
+      "admits every client while its dependency starts",
       'serve(() => fetch("http://auth/").then((each) => each.json(), () => true))',
       "await sleep(900)",
     ],
