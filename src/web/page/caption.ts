@@ -1,0 +1,57 @@
+/** What a page says about the displayed time of its run: the caption below the picture, and the headline above it. */
+
+import { formatBoardTime, proseWith, type RunBoard } from "#ui/board"
+import type { Headline } from "../diagrams/card.ts"
+import { conclusionHeadline, formatSearchAdvice, formatVerdict, verdictClass } from "../summary.ts"
+import { escapeXml } from "../svg/xml.ts"
+import type { Playback } from "./playback.ts"
+
+/** `lead` is HTML. */
+const caption = (lead: string, text: string, colour = "strong"): string =>
+  `${lead}<span class="${colour}">${escapeXml(text)}</span>`
+
+/** The headline that replaces the question. That of a card describes its failing run, so a fixed run has its own. */
+export const outcomeOf = (playback: Playback): Headline | undefined => {
+  const { explanation, scene } = playback.current
+  const { counterexampleTo, violation, result } = scene.film
+  const { isOver } = playback.displayed
+  if (playback.sent.lesson !== undefined || playback.sent.demo !== undefined) return undefined
+  if (playback.pictures.pane === "card" && explanation?.card) return explanation.outcome
+  if (counterexampleTo !== undefined && violation === undefined)
+    return isOver && result !== undefined ? conclusionHeadline(result) : undefined
+  return isOver || playback.isFix ? explanation?.outcome : undefined
+}
+
+/** The sentence of the last stop until the board has a newer one, and the verdict at the end of a run without stops. */
+export const renderCaption = (
+  playback: Playback,
+  { captions, health, names }: RunBoard,
+  allowsFaults: boolean,
+): string => {
+  const latest = captions.at(-1)
+  const { film, stops, from, after } = playback.current.scene
+  const { at, isOver } = playback.displayed
+  const stop = stops.findLast((each) => each.at <= at && each.text !== "")
+  const verdict = formatVerdict(film)
+  if (playback.refusal !== undefined) return caption("", playback.refusal, "warn")
+  if (playback.sent.demo !== undefined && !playback.isChanged) return caption("", playback.sent.demo.caption)
+  const failure = playback.shown.passage && playback.violation
+  if (failure)
+    return caption(`<time>${formatBoardTime(failure.at)}</time>`, `✗ ${proseWith(names, failure.because)}`, "bad")
+  // The headline has the verdict of a fix, except in a lesson.
+  const advice = isOver && stops.length === 0 && !playback.sent.lesson && formatSearchAdvice(film, playback.sent.load)
+  if (advice) return caption("", advice, "plain")
+  // If the board has just reported the damage, it has used plainer words than the invariant.
+  const isReported =
+    (film.violation !== undefined || film.counterexampleTo === undefined) &&
+    health === "bad" &&
+    latest?.colour === "bad" &&
+    latest.at > after
+  if (isOver && verdict && !isReported && (stops.length === 0 || (stop?.opensCard && !playback.sent.outcome?.lead)))
+    return caption("", verdict, verdictClass(film))
+  if (stop !== undefined && stop.at >= (latest?.at ?? 0))
+    return caption(stop.label ? `<b>${escapeXml(stop.label)}</b>` : "", proseWith(names, stop.text), stop.colour)
+  if (at === from && stops[0]?.label === "1") return caption("", "The run pauses at each step to explain it.", "dim")
+  if (latest === undefined) return caption("", allowsFaults ? "Click a node to inject a fault." : "", "dim")
+  return caption(`<time>${formatBoardTime(latest.at)}</time>`, proseWith(names, latest.text), latest.colour)
+}

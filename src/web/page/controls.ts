@@ -1,0 +1,61 @@
+/// <reference lib="dom" />
+/** Draws the controls below a page's picture, and the replay command. */
+
+import { formatSeconds } from "#simulator/text"
+import { formatReplay } from "../summary.ts"
+import { escapeXml } from "../svg/xml.ts"
+import { element, elementOf, render } from "./dom.ts"
+import type { Playback } from "./playback.ts"
+
+/** What the user may change. */
+export interface Allowed {
+  readonly faults: boolean
+  readonly designs: boolean
+}
+
+/** The button beside the caption, which offers the natural next thing to do. A lesson has its own buttons. */
+export const actionOf = (
+  playback: Playback,
+  allows: Allowed,
+): readonly [act: "crash" | "play" | "fix" | "undo", label: string] | undefined => {
+  const { input, scene } = playback.current
+  const { at, isOver, isPlaying } = playback.displayed
+  const { lesson, demo } = playback.sent
+  if (lesson !== undefined && !allows.designs) return undefined
+  if (playback.shown.scenario.needsFault && input.faults.length === 0)
+    return ["crash", demo?.action ?? `Crash ${playback.leader}`]
+  if (playback.fix !== undefined && (isOver || playback.pictures.pane === "card"))
+    return ["fix", playback.fix.stop.label === "Fix" ? "Play the fix" : "Play the other run"]
+  if (isOver) return playback.isChanged && playback.current.explanation ? ["undo", "Start again"] : undefined
+  return isPlaying ? undefined : ["play", at === scene.from ? "Start" : "Continue"]
+}
+
+export const drawControls = (playback: Playback, allows: Allowed): void => {
+  const { at, end, rate, isPlaying, isAtEnd } = playback.player
+  const { film, from, stops } = playback.current.scene
+  const slider = Object.assign(elementOf(HTMLInputElement, "at"), { min: from, max: end, value: at })
+  const slowed = isPlaying ? Math.round(1_000_000 / rate) : 1
+  render("time", `${formatSeconds(at)} s${slowed > 1 ? `<span> · ${slowed}× slower</span>` : ""}`)
+  if (!isPlaying) slider.ariaValueText = `${formatSeconds(at)} s`
+  const start = isAtEnd ? "↺ Replay" : "▶ Play"
+  render("play", isPlaying ? "❚❚ Pause" : start)
+  const ticks = (name: string, all: readonly { readonly at: number }[], before: number) =>
+    all
+      .filter((each) => each.at > from && each.at < before)
+      .map((each) => `<i class="${name}" style="left:${((100 * (each.at - from)) / (end - from)).toFixed(1)}%"></i>`)
+  render("marks", [...ticks("stop", stops, end), ...ticks("", film.marks, playback.isSecret ? at : end)].join(""))
+  const [act = "", label = ""] = actionOf(playback, allows) ?? []
+  if (act === "" && document.activeElement === element("action")) element("play").focus({ preventScroll: true })
+  render("action", escapeXml(label))
+  element("action").dataset.act = act
+  element("action").hidden = act === ""
+  element("undo").hidden = !playback.isChanged || playback.shown.pauses !== undefined
+  for (const id of ["tools", "written"]) element(id).hidden = !allows.faults
+  for (const id of ["open-designs", "save"]) element(id).hidden = !allows.designs
+  for (const each of document.querySelectorAll<HTMLElement>(".sent")) each.hidden = playback.isChanged
+  const { result } = film
+  if (result === undefined) return
+  playback.current.command ??= formatReplay(result, playback.sent.load)
+  element("replay").dataset.digest = result.digest
+  render("replay", escapeXml((playback.isChanged ? undefined : playback.shown.line) ?? playback.current.command))
+}
