@@ -134,33 +134,26 @@ export const drawColumns = (sheet: MarkSheet, board: RunBoard, area: Rect, optio
 /** On a page, a box reaches the top of its first row, so the title above it is raised by this part of a row. */
 export const titleLift = 0.2
 
-const stackedRows = { dial: 16, box: 4, boxOfGrid: 6, least: 6, most: 25 }
+const stackedRows = { dial: 16, box: 4, least: 6, most: 25 }
 
 /** The rows depend only on the number of boxes, so that a column does not move while another one fills. */
-const stackedRowsOf = ({ dial, logs, boxes = [] }: BoardColumn, isGrid: boolean): number => {
+const stackedRowsOf = ({ dial, logs, boxes = [] }: BoardColumn): number => {
   if (logs !== undefined) return stackedHeightOf(logs)
   if (dial !== undefined) return stackedRows.dial
-  const perBox = isGrid ? stackedRows.boxOfGrid : stackedRows.box
-  return clamp(1 + perBox * boxes.length, stackedRows.least, stackedRows.most)
+  return clamp(1 + stackedRows.box * boxes.length, stackedRows.least, stackedRows.most)
 }
 
 /** Draws the columns below each other, with all wires on their right. They exceed the area if they must. Returns the next free row. */
 export const drawStack = (sheet: MarkSheet, board: RunBoard, area: Rect, rate: number | undefined): number => {
-  const { regions } = board.model
   const gutter = gutters.stacked
-  const columns = nonEmptyColumnsOf(board).map((column) => ({
-    ...column,
-    rows: stackedRowsOf(column, regions !== undefined),
-  }))
+  const columns = nonEmptyColumnsOf(board).map((column) => ({ ...column, rows: stackedRowsOf(column) }))
   const stretch = Math.max(1, area.height / columns.reduce((sum, { rows }) => sum + rows, 0))
   const traffic = trafficOf(board, rate)
   const places = new Map<string, Place>()
   let { y } = area
   for (const { title, boxes = [], dial, logs, rows } of columns) {
     const rect = withoutFirstRow({ ...area, y, height: Math.floor(rows * stretch) })
-    // A grid has lost its headings, so each of its boxes names its region.
-    const titled = boxes.map((box, row) => ({ ...box, title: regions?.[row] ?? box.title ?? box.id }))
-    const arranged = arrange([titled], board.cluster)
+    const arranged = arrange([boxes], board.cluster)
     const context = contextOf(sheet, board, arranged)
     sheet.line(area.x, y - titleLift, area.width, [[title, "dim"]])
     if (dial !== undefined) drawDial(sheet, dial, rect)

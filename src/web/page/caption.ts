@@ -6,9 +6,16 @@ import { conclusionHeadline, formatSearchAdvice, formatVerdict, verdictClass } f
 import { escapeXml } from "../svg/xml.ts"
 import type { Playback } from "./playback.ts"
 
+export interface Caption {
+  readonly html: string
+  /** The sentence with the ids of its nodes, if it is about the run. */
+  readonly sentence?: string
+}
+
 /** `lead` is HTML. */
-const caption = (lead: string, text: string, colour = "strong"): string =>
-  `${lead}<span class="${colour}">${escapeXml(text)}</span>`
+const caption = (lead: string, text: string, colour = "strong"): Caption => ({
+  html: `${lead}<span class="${colour}">${escapeXml(text)}</span>`,
+})
 
 /** The headline that replaces the question. That of a card describes its failing run, so a fixed run has its own. */
 export const outcomeOf = (playback: Playback): Headline | undefined => {
@@ -23,11 +30,13 @@ export const outcomeOf = (playback: Playback): Headline | undefined => {
 }
 
 /** The sentence of the last stop until the board has a newer one, and the verdict at the end of a run without stops. */
-export const renderCaption = (
-  playback: Playback,
-  { captions, health, names }: RunBoard,
-  allowsFaults: boolean,
-): string => {
+export const captionOf = (playback: Playback, board: RunBoard, allowsFaults: boolean): Caption => {
+  const { captions, health, names } = board
+  /** A sentence about the run uses the board's names for nodes and operations. */
+  const narrate = (lead: string, sentence: string, colour?: string): Caption => ({
+    ...caption(lead, proseWith(names, board.withNames(sentence)), colour),
+    sentence,
+  })
   const latest = captions.at(-1)
   const { film, stops, from, after } = playback.current.scene
   const { at, isOver } = playback.displayed
@@ -36,8 +45,7 @@ export const renderCaption = (
   if (playback.refusal !== undefined) return caption("", playback.refusal, "warn")
   if (playback.sent.demo !== undefined && !playback.isChanged) return caption("", playback.sent.demo.caption)
   const failure = playback.shown.passage && playback.violation
-  if (failure)
-    return caption(`<time>${formatBoardTime(failure.at)}</time>`, `✗ ${proseWith(names, failure.because)}`, "bad")
+  if (failure) return narrate(`<time>${formatBoardTime(failure.at)}</time>`, `✗ ${failure.because}`, "bad")
   // The headline has the verdict of a fix, except in a lesson.
   const advice = isOver && stops.length === 0 && !playback.sent.lesson && formatSearchAdvice(film, playback.sent.load)
   if (advice) return caption("", advice, "plain")
@@ -48,10 +56,10 @@ export const renderCaption = (
     latest?.colour === "bad" &&
     latest.at > after
   if (isOver && verdict && !isReported && (stops.length === 0 || (stop?.opensCard && !playback.sent.outcome?.lead)))
-    return caption("", verdict, verdictClass(film))
+    return narrate("", verdict, verdictClass(film))
   if (stop !== undefined && stop.at >= (latest?.at ?? 0))
-    return caption(stop.label ? `<b>${escapeXml(stop.label)}</b>` : "", proseWith(names, stop.text), stop.colour)
+    return narrate(stop.label ? `<b>${escapeXml(stop.label)}</b>` : "", stop.text, stop.colour)
   if (at === from && stops[0]?.label === "1") return caption("", "The run pauses at each step to explain it.", "dim")
   if (latest === undefined) return caption("", allowsFaults ? "Click a node to inject a fault." : "", "dim")
-  return caption(`<time>${formatBoardTime(latest.at)}</time>`, proseWith(names, latest.text), latest.colour)
+  return narrate(`<time>${formatBoardTime(latest.at)}</time>`, latest.text, latest.colour)
 }
