@@ -2,6 +2,7 @@
  * Browser shims for the parts of Node that the simulator uses. The bundler resolves Snowglobe's own `node:…` imports to this file.
  * They do only what the simulator needs, so a user's code never gets them.
  */
+import { type DeflateOptions, deflateSync } from "fflate/browser"
 
 // Formatting values
 
@@ -63,25 +64,9 @@ const formatted = ([first, ...rest]: readonly unknown[]): string => {
 
 // Tokens
 
-/** Writes uncompressed DEFLATE blocks. The result is longer but valid, and the page needs no compressor. */
-export const deflateRawSync = (text: string): Uint8Array => {
-  const bytes = bytesOf(text)
-  const maxBlockBytes = 0xffff
-  const out: number[] = []
-  for (let at = 0; at === 0 || at < bytes.length; at += maxBlockBytes) {
-    const some = bytes.subarray(at, at + maxBlockBytes)
-    const { length } = some
-    out.push(
-      at + maxBlockBytes >= bytes.length ? 1 : 0,
-      length & 255,
-      length >> 8,
-      ~length & 255,
-      (~length >> 8) & 255,
-      ...some,
-    )
-  }
-  return Buffer.from(out)
-}
+/** A token must be compressed, or one that lists its calls exceeds the limit. The browser's own compressor is not synchronous. */
+export const deflateRawSync = (text: string, options: DeflateOptions): Uint8Array =>
+  Buffer.from(deflateSync(bytesOf(text), options))
 
 class Bytes extends Uint8Array<ArrayBuffer> {
   writeUInt32BE(value: number, at = 0): void {
@@ -134,7 +119,7 @@ export const [existsSync, realpathSync, rmSync, statSync] = Array<typeof refused
 export const [accessSync, lstatSync, readlinkSync, dirname, resolve, sync] = Array<typeof refused>(6).fill(refused)
 export const [join, basename, relative, fileURLToPath, pathToFileURL, serialize, spawnSync] =
   Array<typeof refused>(7).fill(refused)
-export const parseEnv = refused
+export const [parseEnv, createHash] = [refused, refused]
 export const constants = {}
 export const promiseHooks = { createHook: () => () => {} }
 export const createRequire = () => () => ({})
