@@ -43,13 +43,28 @@ export interface Page {
   readonly resize: (width: number, height: number) => Promise<void>
   /** Scrolls to the element that an expression gives, and clicks its middle with a real mouse event. */
   readonly tap: (expression: string) => Promise<void>
+  /** Like `tap`, but with a finger. */
+  readonly touch: (expression: string) => Promise<void>
+  /** Presses a key as a keyboard does, so that the browser also acts on it. `key` is a character, `Enter` or `Tab`. */
+  readonly type: (key: string) => Promise<void>
+  /** Loads the page again, and waits until the old document is gone. */
+  readonly reload: () => Promise<void>
+  /** Closes the page, which otherwise keeps its timers until the browser ends. */
+  readonly close: () => Promise<void>
   /** The page's exceptions, log entries and network requests so far. */
   readonly problems: () => readonly string[]
 }
 
 export interface Browser extends AsyncDisposable {
-  /** Opens a file. `isStill` emulates `prefers-reduced-motion`. */
-  readonly open: (file: string, isStill?: boolean) => Promise<Page>
+  /** Opens a file, with empty storage. `isStill` emulates `prefers-reduced-motion`, and the script `prelude` runs before each document. */
+  readonly open: (file: string, isStill?: boolean, prelude?: string) => Promise<Page>
+}
+
+/** The key codes and texts without which Chromium does not act on a key. */
+const namedKeys: Readonly<Record<string, object>> = {
+  " ": { windowsVirtualKeyCode: 32, code: "Space" },
+  Enter: { windowsVirtualKeyCode: 13, text: "\r" },
+  Tab: { windowsVirtualKeyCode: 9, text: "" },
 }
 
 /** An expression that waits until the page has reacted to a change of its size. */
@@ -101,12 +116,14 @@ export const openBrowser = async (): Promise<Browser> => {
     return result
   }
 
-  const open = async (file: string, isStill = false): Promise<Page> => {
-    const { targetId } = await send("Target.createTarget", { url: "about:blank" })
+  const open = async (file: string, isStill = false, prelude = ""): Promise<Page> => {
+    const { browserContextId } = await send("Target.createBrowserContext", {})
+    const { targetId } = await send("Target.createTarget", { url: "about:blank", browserContextId })
     const { sessionId } = await send("Target.attachToTarget", { targetId, flatten: true })
     for (const domain of ["Page", "Runtime", "Network", "Log"]) await send(`${domain}.enable`, {}, sessionId)
     const features = [{ name: "prefers-reduced-motion", value: isStill ? "reduce" : "" }]
     await send("Emulation.setEmulatedMedia", { features }, sessionId)
+    await send("Page.addScriptToEvaluateOnNewDocument", { source: prelude }, sessionId)
     await send("Page.navigate", { url: pathToFileURL(file).href }, sessionId)
     const evaluate = async (expression: string) => {
       const { result } = await send(
@@ -137,14 +154,38 @@ export const openBrowser = async (): Promise<Browser> => {
       )
       await evaluate(nextFrames)
     }
-    const tap = async (expression: string) => {
+    const middleOf = async (expression: string) => {
       const box = await evaluate(settledBox(expression))
       const { x, y, width, height } = box as Readonly<Record<"x" | "y" | "width" | "height", number>>
-      const click = { x: x + width / 2, y: y + height / 2, button: "left", clickCount: 1 }
+      return { x: x + width / 2, y: y + height / 2 }
+    }
+    const tap = async (expression: string) => {
+      const click = { ...(await middleOf(expression)), button: "left", clickCount: 1 }
       for (const type of ["mousePressed", "mouseReleased"])
         await send("Input.dispatchMouseEvent", { type, ...click }, sessionId)
     }
-    return { evaluate, until, resize, tap, problems }
+    const touch = async (expression: string) => {
+      await send("Emulation.setTouchEmulationEnabled", { enabled: true }, sessionId)
+      const point = await middleOf(expression)
+      await evaluate(
+        `void (window.clicked = new Promise((done) => addEventListener("click", () => done(), { once: true, capture: true })))`,
+      )
+      await send("Input.dispatchTouchEvent", { type: "touchStart", touchPoints: [point] }, sessionId)
+      await send("Input.dispatchTouchEvent", { type: "touchEnd", touchPoints: [] }, sessionId)
+      // The browser turns the touch into a click a little later.
+      await evaluate("window.clicked")
+    }
+    const type = async (key: string) => {
+      for (const type of ["keyDown", "keyUp"])
+        await send("Input.dispatchKeyEvent", { type, key, text: key, ...namedKeys[key] }, sessionId)
+    }
+    const reload = async () => {
+      await evaluate("window.isOld = true")
+      await send("Page.reload", {}, sessionId)
+      await until(`window.isOld === undefined && document.readyState === "complete"`)
+    }
+    const close = async () => void (await send("Target.disposeBrowserContext", { browserContextId }))
+    return { evaluate, until, resize, tap, touch, type, reload, close, problems }
   }
   return {
     open,
