@@ -54,8 +54,7 @@ describe.skipIf(chromium === undefined)("a page", () => {
     expect(await textOf(page, "caption")).toContain(`snowglobe shake ${stored.scenario.name} --design`)
     const command = await textOf(page, "replay")
     const { code, out } = await runCliInline(...command.split(" ").slice(2))
-    // The token of a long script does not fit, because a page cannot compress it.
-    expect([code, out.includes(command.includes(" replay ") ? headline : "✔ holds after")]).toEqual([0, true])
+    expect([code, out.includes(headline)]).toEqual([0, true])
     expect(page.problems()).toEqual([])
   })
 
@@ -67,6 +66,8 @@ describe.skipIf(chromium === undefined)("a page", () => {
     expect(await textOf(page, "headline")).not.toContain("lost")
     expect(await textOf(page, "time")).toContain("1.1")
     await expectFit(page, ["#caption"])
+    await page.tap(`document.querySelector('button[data-pane="card"]')`)
+    expect(await textOf(page, "headline")).toContain("✔ acknowledged-writes-survive holds")
 
     await choose(page, "ack", "memory")
     await untilReads(page, "headline", "lost")

@@ -23,9 +23,9 @@ export const outcomeOf = (playback: Playback): Headline | undefined => {
   const { counterexampleTo, violation, result } = scene.film
   const { isOver } = playback.displayed
   if (playback.sent.lesson !== undefined || playback.sent.demo !== undefined) return undefined
-  if (playback.pictures.pane === "card" && explanation?.card) return explanation.outcome
   if (counterexampleTo !== undefined && violation === undefined)
     return isOver && result !== undefined ? conclusionHeadline(result) : undefined
+  if (playback.pictures.pane === "card" && explanation?.card) return explanation.outcome
   return isOver || playback.isFix ? explanation?.outcome : undefined
 }
 
