@@ -1,7 +1,7 @@
 /** Grades a student's answers to questions and solutions to challenges, by measuring runs. */
 import * as Result from "effect/Result"
 import { assert, DefinitionError } from "#simulator/kit"
-import { formatFaults, parseTime, targetsOf, withFaults } from "#simulator/run"
+import { formatDuration, formatFaults, parseTime, targetsOf, withFaults } from "#simulator/run"
 import { plural } from "#simulator/text"
 import { deepEqual } from "#simulator/util"
 import { allKinds, type Fault, type FaultFamily, type FaultKind, faultShape } from "#simulator/world"
@@ -81,6 +81,15 @@ export const whyForbidden = (challenge: Challenge | Puzzle, kind: FaultKind): st
   if (isPuzzle(challenge) || allowsFault(challenge, kind)) return undefined
   const { label, family } = faultShape(kind)
   return `This challenge allows only ${challenge.family} faults, and “${label}” is a ${family} fault.`
+}
+
+/** The sentence with which a front end refuses a fault that would start when the attempt is over. */
+export const whyTooLate = (lesson: Lesson, { at }: Fault): string | undefined => {
+  if (isPuzzle(lesson.challenge)) return undefined
+  const end = Math.max(...pausesOf(lesson, lesson.challenge))
+  return at < end
+    ? undefined
+    : `The run of this challenge ends at ${formatDuration(end)}, so a fault must start before that.`
 }
 
 /** For each family, a fault that is too early and too brief to solve a challenge. It shows the syntax of `--faults`. */

@@ -3,7 +3,7 @@
 
 import * as Result from "effect/Result"
 import { formatTime, type Input, withFaults } from "#simulator/run"
-import type { FaultKind } from "#simulator/world"
+import type { Fault } from "#simulator/world"
 import { regionalFaults } from "#ui/board"
 import { leadMicros } from "#ui/film"
 import type { Allowed } from "./controls.ts"
@@ -15,7 +15,7 @@ import type { FilmScene } from "./player.ts"
 /** A lesson changes these rules with each step. */
 export interface FaultRules {
   readonly allows: Allowed
-  readonly whyForbidden: (kind: FaultKind) => string | undefined
+  readonly whyForbidden: (fault: Fault) => string | undefined
 }
 
 export class FaultEditor {
@@ -76,7 +76,7 @@ export class FaultEditor {
   /** Fails with the reason if a changed input adds a fault that is forbidden. */
   #ifAllowed(changed: Input): Result.Result<Input, string> {
     const added = changed.faults.slice(this.#playback.current.input.faults.length)
-    const [refusal] = added.flatMap(({ kind }) => this.#rules.whyForbidden(kind) ?? [])
+    const [refusal] = added.flatMap((fault) => this.#rules.whyForbidden(fault) ?? [])
     return refusal === undefined ? Result.succeed(changed) : Result.fail(refusal)
   }
 

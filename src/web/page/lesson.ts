@@ -20,6 +20,7 @@ import {
   type TutorLine,
   watchSeconds,
   whyForbidden,
+  whyTooLate,
 } from "#lessons"
 import { withLoadFlags } from "#simulator/run"
 import { leadMicros } from "#ui/film"
@@ -107,7 +108,8 @@ export class LessonPanel {
     const tool = tools.find(({ kind }) => allowsFault(lesson.challenge, kind)) ?? tools[0]
     elementOf(HTMLSelectElement, "tool").value = tool.kind
     // The summary is no challenge, so it allows every fault.
-    this.#viewer.whyForbidden = (kind) => (step === "summary" ? undefined : whyForbidden(lesson.challenge, kind))
+    this.#viewer.whyForbidden = (fault) =>
+      step === "summary" ? undefined : (whyForbidden(lesson.challenge, fault.kind) ?? whyTooLate(lesson, fault))
     if (step !== "summary") return
     const explain = () => runner.summaryInSteps(lesson)
     this.#viewer.show(
