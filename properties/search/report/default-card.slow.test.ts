@@ -131,7 +131,11 @@ describe("the card of a shrunk counterexample", () => {
 
   it("shows the run with the fix, also if that no longer exercises the invariant", () => {
     const { card } = found("ring", "gather=silent")
-    expect(card.fix).toMatchObject({ setting: "gather=deadline", heading: "The same input violates nothing" })
+    expect(card.fix).toMatchObject({
+      setting: "gather=deadline",
+      heading: "The same input violates nothing",
+      tone: "plain",
+    })
     expect(diagramOf(card.fix).rows.at(-1)?.label).toBe("the violation is gone, with nothing left to check")
   })
 

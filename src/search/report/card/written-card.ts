@@ -3,12 +3,12 @@
 import * as Result from "effect/Result"
 import { assert, type Design, spellDesign } from "#simulator/kit"
 import {
-  asReplay,
   type Card,
   type CardLine,
   type CardSpec,
   type CardView,
   type RunResult,
+  replayOutcomeOf,
   resolveSetup,
   toSeconds,
 } from "#simulator/run"
@@ -49,8 +49,10 @@ const withSameScale = (views: readonly CardView[], others: readonly CardView[]):
     return view.kind === "chart" && other?.kind === "chart" ? { ...view, max: Math.max(view.max, other.max) } : view
   })
 
-/** A side that holds is marked as good only in contrast to one that fails. */
-const toneOf = (own: RunResult["verdict"], other: RunResult["verdict"]): Card["problem"]["tone"] => {
+type Outcome = ReturnType<typeof replayOutcomeOf>
+
+/** A side that holds is marked as good only in contrast to one that fails. One that only avoids the violation is not. */
+const toneOf = (own: Outcome, other: Outcome): Card["problem"]["tone"] => {
   if (own === "violated") return "bad"
   return own === "holds" && other === "violated" ? "ok" : "plain"
 }
@@ -90,7 +92,7 @@ export function* writtenCard(
   const isViolated = analysis !== undefined
   const tried = isViolated ? triedLines(analysis.others, analysis.fix) : []
   const before = problem.result.verdict
-  const after = asReplay(fixed.result, analysis?.violated.name).verdict
+  const after = isViolated ? replayOutcomeOf(fixed.result, analysis.violated.name) : fixed.result.verdict
   return maskData({
     scenario: scenario.name,
     concept: spec.concept,
