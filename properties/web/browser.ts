@@ -135,7 +135,8 @@ export const openBrowser = async (): Promise<Browser> => {
     }
     const until = (expression: string) =>
       eventually(async () => {
-        if ((await evaluate(expression)) !== true) throw new Error(`${expression} is false. ${problems().join("\n")}`)
+        const value = await evaluate(expression)
+        if (value !== true) throw new Error(`${expression} is ${value}. ${problems().join("\n")}`)
       })
     const problems = () =>
       events

@@ -8,6 +8,7 @@ import { scenarios } from "#systems"
 import { siteFiles } from "../tools/site/site.ts"
 import { teasers } from "../tools/site/teasers.ts"
 import { type Browser, chromium, openBrowser, type Page } from "./browser.ts"
+import { buttonOf, untilPanel } from "./lesson-page.ts"
 import {
   accessibilityViolations,
   byId,
@@ -113,6 +114,45 @@ describe.skipIf(chromium === undefined)("the site in Chromium", () => {
     await untilShows(page, "caption", /acknowledged writes? lost/)
     await page.tap(byId("action"))
     await untilShows(page, "caption", /^Fix.*loses 0/)
+    expect(page.problems()).toEqual([])
+  })
+
+  it("shows the progress of a lesson on the home page, and returns to its summary from the code", async () => {
+    const page = await open("index.html")
+    const tile = `document.querySelector('[href="${lessonPage}"][data-lesson]')`
+    const goHome = async (status: string) => {
+      await page.tap(`document.querySelector("#site a")`)
+      await page.until(`${tile}?.innerText.includes("${status}")`)
+    }
+    const click = async (key: string, shown: RegExp) => {
+      await page.tap(buttonOf(key))
+      await untilPanel(page, shown)
+    }
+    expect(await page.evaluate(`${byId("progress")}?.textContent`)).toBe("")
+    await page.tap(tile)
+    await untilPanel(page, /1 PREDICT/)
+    await click("space", /How often/)
+    await click("a", /The reason/)
+    await goHome("At 2 WATCH")
+    await page.tap(`${byId("progress")}.querySelector("a")`)
+    await untilPanel(page, /The reason/)
+    await click("space", /3 BREAK IT/)
+    await click("enter", /4 REPAIR IT/)
+    await click("a", /[✔✗] a .*Continue/s)
+    await click("space", /Your result/)
+    await page.tap(`${byId("references")}.querySelector("a")`)
+    await page.until(`location.pathname.endsWith(".ts.html")`)
+    await page.evaluate("history.back()")
+    const [tally] = /\d of 3 right/.exec(await untilPanel(page, /Your result/)) ?? []
+    await goHome(`✔ Done, ${tally}`)
+    await untilShows(page, "progress", /^Finished lessons: 1 of 1/)
+    await expectUsable(page)
+  })
+
+  it("says on the home page that the browser cannot store anything", async () => {
+    const blocked = `Object.defineProperty(window, "localStorage", { get() { throw new Error("denied") } })`
+    const page = await browser.open(join(folder, "index.html"), true, blocked)
+    await untilShows(page, "progress", /cannot save your progress/)
     expect(page.problems()).toEqual([])
   })
 

@@ -3,7 +3,7 @@ import * as Result from "effect/Result"
 import { assert, DefinitionError } from "#simulator/kit"
 import { formatDuration, formatFaults, parseTime, targetsOf, withFaults } from "#simulator/run"
 import { plural } from "#simulator/text"
-import { deepEqual } from "#simulator/util"
+import { deepEqual, type Interruptible } from "#simulator/util"
 import { allKinds, type Fault, type FaultFamily, type FaultKind, faultShape } from "#simulator/world"
 import type { Challenge, Lesson, Measurement, Puzzle, Question, QuestionAnswer, Repair, RunSpec } from "./lesson.ts"
 import { indexOfLetter, lettersOf } from "./progress.ts"
@@ -214,6 +214,20 @@ export const gradeAttempt = (
     const why = challenge.whyMet ? `, because ${challenge.whyMet(faults)}` : ""
     return { ...attempt, reading: { ...reading, text: text + why }, isMet: true }
   })
+}
+
+/** Like `gradeAttempt`, but yields between slices of the runs of a challenge. */
+export function* gradeAttemptInSlices(
+  runner: LessonRunner,
+  lesson: Lesson,
+  solution: string,
+): Interruptible<Result.Result<ChallengeAttempt, string>> {
+  const { challenge } = lesson
+  for (const on of isPuzzle(challenge) ? [] : [challenge.on, controlOf(challenge)]) {
+    const runnable = withStudentFaults(runner, lesson, solution, on)
+    if (Result.isSuccess(runnable)) yield* runner.executeInSlices(runnable.success)
+  }
+  return gradeAttempt(runner, lesson, solution)
 }
 
 /** The run of a valid solution. A puzzle on paper has none. */

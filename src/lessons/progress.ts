@@ -22,6 +22,8 @@ export const leadingAnswers = ({ answers = "" }: Submission): string => answers.
 export interface LessonProgress extends Submission {
   /** The step to resume at. It is absent before the lesson starts and after it ends. */
   readonly next?: LessonStep
+  /** The index of the question, if that step is "predict" or "watch". Without it, the answers decide. */
+  readonly question?: number
   /** Whether the student has ever finished the lesson. */
   readonly isOver: boolean
   /** The wall-clock time spent on the lesson. */
@@ -31,7 +33,7 @@ export interface LessonProgress extends Submission {
 export const noProgress: LessonProgress = { isOver: false, seconds: 0 }
 
 /** The progress after `step` is completed. */
-export const completeStep = (step: LessonStep, { next: _, ...notes }: LessonProgress): LessonProgress => {
+export const completeStep = (step: LessonStep, { next: _, question: __, ...notes }: LessonProgress): LessonProgress => {
   const next = lessonSteps[lessonSteps.indexOf(step) + 1]
   return next === undefined ? { ...notes, isOver: true } : { ...notes, next }
 }

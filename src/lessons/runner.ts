@@ -161,7 +161,7 @@ export class LessonRunner {
     const answers = questions.flatMap((each) => each.answers.flatMap(({ rightIf }) => rightIf ?? each.on ?? []))
     for (const spec of [{}, ...answers, challenge.on]) yield* this.checkInSlices(lesson.rule, this.input(lesson, spec))
     for (const repair of repairs) {
-      for (const trial of this.trials(lesson, repair)) yield* this.#runTrialInSlices(lesson, trial)
+      for (const trial of this.trials(lesson, repair)) yield* this.runTrialInSlices(lesson, trial)
       if (lesson.cost !== undefined) yield* this.executeInSlices(this.input(lesson, repair))
     }
   }
@@ -206,7 +206,7 @@ export class LessonRunner {
 
   /** Runs a trial, and checks the lesson's requirements. */
   runTrial(lesson: Lesson, trial: RunnableInput): TrialResult {
-    return finish(this.#runTrialInSlices(lesson, trial))
+    return finish(this.runTrialInSlices(lesson, trial))
   }
 
   /** The result of a trial, if it has already run. */
@@ -214,7 +214,8 @@ export class LessonRunner {
     return this.#trialResults.get(JSON.stringify([name, input]))
   }
 
-  *#runTrialInSlices(lesson: Lesson, trial: RunnableInput): Interruptible<TrialResult> {
+  /** Like `runTrial`, but yields between slices of events. */
+  *runTrialInSlices(lesson: Lesson, trial: RunnableInput): Interruptible<TrialResult> {
     const cached = this.cachedTrial(lesson, trial)
     if (cached !== undefined) return cached
     const result = yield* this.#checkRequirements(lesson, trial)

@@ -16,13 +16,14 @@ import {
   scenarioPath,
   scenariosPath,
 } from "./paths.ts"
+import { progressScript } from "./progress.ts"
 import { teasers } from "./teasers.ts"
 
 const tileRules = readCss(new URL("indexes.css", import.meta.url))
 
-/** A link in the form of a box. `more` is HTML. */
-const tile = (href: string, title: string, text: string, more: string): string =>
-  `<a href="${escapeXml(href)}"><b>${escapeXml(title)}</b><span>${escapeXml(text)}</span>${more}</a>`
+/** A link in the form of a box. `more` and `attributes` are HTML. */
+const tile = (href: string, title: string, text: string, more: string, attributes = ""): string =>
+  `<a href="${escapeXml(href)}"${attributes}><b>${escapeXml(title)}</b><span>${escapeXml(text)}</span>${more}</a>`
 
 /** The chapter of the site that explains the system of a scenario. */
 export const readmeOf = (scenario: string): string => `src/systems/${folderOf(scenario)}/README.md`
@@ -39,7 +40,8 @@ const lessonTile = (lesson: Lesson): string =>
     hrefOf(homePath, lessonPath(lesson)),
     `${lessons.indexOf(lesson) + 1}. ${lesson.title}`,
     teasers[lesson.name] ?? "",
-    `${thumbnailOf(lesson)}<span class="small">${escapeXml(Object.keys(lesson.concepts).join(" · "))}</span>`,
+    `${thumbnailOf(lesson)}<span class="small">${escapeXml(Object.keys(lesson.concepts).join(" · "))}</span><span class="progress"></span>`,
+    ` data-lesson="${escapeXml(lesson.name)}"`,
   )
 
 const chapterSection = ({ title, book, lectures, lessons: own }: Chapter): string => {
@@ -79,9 +81,10 @@ export const homePage = async (included: readonly Lesson[]): Promise<SiteFile> =
     title: "Snowglobe: a course on distributed systems",
     description,
     rules: `${rules}${tileRules}`,
-    scripts,
+    scripts: `${scripts}${progressScript}`,
     main: `${main}<div id="course"><h2>A course on distributed systems</h2>
 <p>${description} You need to install nothing, and the pages also work offline.</p>
+<p id="progress"></p>
 <p class="small">Each chapter names the matching parts of a book, <cite>Designing Data-Intensive Applications</cite> by Martin Kleppmann (first edition), and of the course MIT 6.5840. Lecturers can start with the ${linkOf(homePath, documentPath("demos/guide/teaching.md"), "teaching guide")}.</p>
 ${taught.map(chapterSection).join("\n")}</div>`,
   })

@@ -21,6 +21,7 @@ import {
   formatQuestion,
   formatRepairResults,
   formatRepairs,
+  formatResult,
   formatSearch,
   formatStepHeading,
   formatStepName,
@@ -34,12 +35,14 @@ import {
   type LessonRunner,
   lettersOf,
   type RunDisplay,
+  resultInSlices,
   submissionCommand,
   Tutor,
   wrapLessonText,
 } from "#lessons"
 import { withLoadFlags } from "#simulator/run"
 import { quote } from "#simulator/text"
+import { finish } from "#simulator/util"
 import { findLesson } from "./answers.ts"
 import type { ProgressStore } from "./progress-store.ts"
 
@@ -184,12 +187,16 @@ const runLesson = Effect.fnUntraced(function* (
   // The title includes the introduction, so the tutor skips it.
   if (tutor.step === "predict") tutor.press("enter")
   while (tutor.step !== "summary") {
-    yield* io.print(formatStepHeading(tutor.step))
-    const [question, ...later] = tutor.step === "predict" ? lesson.questions.slice(tutor.questionIndex) : []
+    // A student who has left at "watch" or "verify" has made the choice already.
+    const { step } = tutor
+    const { answers, repair: savedRepair } = notesOf(lesson)
+    const isQuestion = step === "predict" || step === "watch"
+    if (step !== "watch" && step !== "verify") yield* io.print(formatStepHeading(step))
+    const [question, ...later] = isQuestion ? lesson.questions.slice(tutor.questionIndex) : []
     if (question !== undefined) {
-      yield* io.print(formatQuestion(question))
-      const letter = yield* choose(io, question.answers)
-      if (letter !== undefined) tutor.press(letter)
+      yield* io.print([...(step === "watch" ? [""] : []), ...formatQuestion(question)])
+      const letter = step === "watch" ? answers?.[tutor.questionIndex] : yield* choose(io, question.answers)
+      if (step === "predict" && letter !== undefined) tutor.press(letter)
       yield* printNewNotices
       yield* io.print(formatStepHeading("watch"))
       // Skipping a question skips the later ones too, and reveals all their answers.
@@ -209,16 +216,18 @@ const runLesson = Effect.fnUntraced(function* (
       yield* countTime
       tutor.finishStep(solution === undefined ? {} : { solution })
     } else {
-      yield* io.print(formatRepairs(lesson))
-      const repair = yield* choose(io, lesson.repairs)
+      yield* io.print([...(step === "verify" ? [""] : []), ...formatRepairs(lesson)])
+      const repair = step === "verify" ? savedRepair : yield* choose(io, lesson.repairs)
+      if (repair !== undefined) tutor.press(repair)
       yield* io.print([...formatStepHeading("verify"), ...formatRepairResults(runner, lesson)])
       for (const lines of formatSearch(runner, lesson, load, repair)) yield* io.print(lines)
       yield* waitForEnter
-      tutor.finishStep(repair === undefined ? {} : { repair })
+      tutor.finishStep()
     }
     yield* printNewNotices
   }
   yield* io.print([...formatStepHeading("summary"), ...formatSummary(lesson)])
+  yield* io.print(["", ...formatResult(lesson, finish(resultInSlices(runner, lesson, notesOf(lesson))))])
   yield* io.print(["", `To share: ${share(notesOf(lesson))}`])
 })
 

@@ -3,10 +3,18 @@
 import { accessSync, constants, existsSync, mkdirSync, readFileSync, renameSync } from "node:fs"
 import * as Option from "effect/Option"
 import * as Schema from "effect/Schema"
-import { type Lesson, type LessonProgress, noProgress } from "#lessons"
+import {
+  fromSaved,
+  type Lesson,
+  type LessonProgress,
+  merged,
+  noProgress,
+  SavedProgress,
+  textHashesOf,
+  toSaved,
+} from "#lessons"
 import { formatFileError } from "#simulator/run"
 import { writeState } from "../output/files.ts"
-import { fromSaved, merged, SavedProgress, toSaved } from "./saved-progress.ts"
 
 /** Progress is saved below the working directory. */
 const folder = ".snowglobe"
@@ -65,7 +73,7 @@ export class ProgressStore {
   }
 
   #restored(lesson: Lesson) {
-    return fromSaved(lesson, this.#entries.get(lesson.name) ?? noProgress)
+    return fromSaved(textHashesOf(lesson), this.#entries.get(lesson.name) ?? noProgress)
   }
 
   readonly notesOf = (lesson: Lesson): LessonProgress => this.#own.get(lesson.name) ?? this.#restored(lesson).progress
@@ -78,7 +86,10 @@ export class ProgressStore {
       this.#read()
       const entries = new Map(this.#entries)
       for (const [each, before] of this.#unsaved)
-        entries.set(each.name, toSaved(each, merged(this.#restored(each).progress, before, this.notesOf(each))))
+        entries.set(
+          each.name,
+          toSaved(textHashesOf(each), merged(this.#restored(each).progress, before, this.notesOf(each))),
+        )
       write(entries)
       this.#entries = entries
       this.#unsaved.clear()

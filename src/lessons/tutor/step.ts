@@ -12,6 +12,14 @@ export interface TutorLine {
   /** Whether the text follows its label directly, instead of being aligned with the other lines. */
   readonly isInline?: boolean
   readonly text: string
+  /** The key that chooses this line, if it is an option. `lead` starts with it. */
+  readonly key?: string
+  /** Whether the option is chosen, if it stays on display after that. */
+  readonly isChosen?: boolean
+  /** Whether the text is a command to copy. */
+  readonly isCommand?: boolean
+  /** Whether the line is further reading, which a front end may set apart. */
+  readonly isReference?: boolean
   /** Replaces a command in `text` that the terminal UI would have to break, because a broken command cannot be copied. */
   readonly ifTooWide?: string
   readonly look?: "plain" | "dim" | "strong" | "accent" | "ok" | "warn" | "bad"

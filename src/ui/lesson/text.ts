@@ -6,8 +6,8 @@ import { columnsOf } from "../terminal/canvas.ts"
 
 type TextRow = readonly StyledLine[]
 
-/** Whether a line is a multiple-choice option. */
-export const isOption = ({ lead = "" }: TutorLine): boolean => /^[a-z]$/.test(lead)
+/** Whether a line is a multiple-choice option without marks. */
+export const isOption = ({ lead, key }: TutorLine): boolean => key !== undefined && lead === key
 
 /** Puts options in as few rows as possible. */
 const optionRows = (options: readonly TutorLine[], width: number): readonly TextRow[] => {

@@ -1,4 +1,5 @@
 /** The data that a page embeds about a run. It holds only the input, because the browser simulates the run again. */
+import type { TextHashes } from "#lessons"
 import type { Input, RunResult, Scenario } from "#simulator/run"
 import type { CardPlayback } from "#ui/film"
 import type { Headline } from "../diagrams/card.ts"
@@ -61,6 +62,7 @@ export interface Demo {
 export interface EmbeddedLesson {
   readonly title: string
   readonly number: number
+  readonly hashes: TextHashes
   /** The URLs of the next lesson and of the lesson's source file. */
   readonly next?: string | undefined
   readonly code?: string | undefined

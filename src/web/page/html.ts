@@ -11,6 +11,7 @@ import {
   lettersOf,
   type Question,
   submissionCommand,
+  textHashesOf,
 } from "#lessons"
 import { type Input, parseTime, run, type Scenario, withLoadFlags } from "#simulator/run"
 import { layOutPage, type PageLayout } from "#ui/board"
@@ -98,7 +99,7 @@ export const renderLessonPage = (
     from: at,
     about: invariantsOf(rule),
     load,
-    lesson: { title, number, next, code },
+    lesson: { title, number, hashes: textHashesOf(lesson), next, code },
   }
   return renderPage(parts, intro, sent, script)
 }

@@ -1,9 +1,10 @@
 /// <reference lib="dom" />
 /** Runs a lesson in the browser. The tutor's text is shown in a panel, with a button for each key. */
-import { capitalize } from "effect/String"
 import {
   allowsFault,
-  formatStepName,
+  formatLessonProgress,
+  formatTally,
+  hint,
   invariantsOf,
   type KeyHint,
   type Lesson,
@@ -17,18 +18,18 @@ import {
   type RunnableInput,
   submissionCommand,
   Tutor,
-  type TutorLine,
   watchSeconds,
   whyForbidden,
   whyTooLate,
 } from "#lessons"
 import { withLoadFlags } from "#simulator/run"
 import { leadMicros } from "#ui/film"
-import { escapeXml } from "../svg/xml.ts"
 import { element, elementOf, onButton, render } from "./dom.ts"
 import type { EmbeddedLesson } from "./embedded-run.ts"
 import { renderRule } from "./layout.ts"
+import { emptyPanel, keysOf, panelOf } from "./lesson-panel.ts"
 import { tools } from "./menus.ts"
+import { StoredProgress } from "./stored-progress.ts"
 import { shortestFault, type Viewer } from "./viewer.ts"
 
 interface LessonOptions {
@@ -49,9 +50,15 @@ export class LessonPanel {
   readonly #tutor: Tutor
   readonly #viewer: Viewer
   readonly #options: LessonOptions
+  readonly #stored: StoredProgress
+  #notes: LessonProgress
+  /** The tally of the summary, once it is known. */
+  #tally: string | undefined
 
   constructor(viewer: Viewer, options: LessonOptions) {
-    const { lesson, load, runner } = options
+    const { lesson, taught, load, runner } = options
+    this.#stored = new StoredProgress(lesson.name, taught.hashes)
+    this.#notes = this.#stored.open()
     this.#viewer = viewer
     this.#options = options
     const share = (notes: LessonProgress) => withLoadFlags(submissionCommand(lesson, notes), load)
@@ -62,10 +69,12 @@ export class LessonPanel {
       display,
       share,
       search: { _tag: "command", load },
-      notes: noProgress,
-      keep: () => {},
+      // A finished lesson opens at its summary, because the student may only have reloaded the page.
+      notes: { ...(this.#notes.isOver && { next: "summary" }), ...this.#notes },
+      keep: (notes) => this.#keep(notes),
+      notices: () => this.#stored.notices,
     })
-    element("lesson").innerHTML = panel
+    element("lesson").innerHTML = emptyPanel
     this.#listen()
     this.#draw()
     let last = performance.now()
@@ -74,21 +83,48 @@ export class LessonPanel {
       this.#tutor.frame(now - last)
       last = now
       while (performance.now() < now + workMillis && this.#tutor.work());
+      this.#keepTally()
       this.#draw()
     }, tickMillis)
   }
 
+  #keep(notes: LessonProgress): void {
+    const { lesson, runner } = this.#options
+    const { result } = this.#tutor
+    this.#notes = notes
+    this.#stored.keep(notes, (progress) =>
+      result && !notes.next ? `done, ${formatTally(result)}` : formatLessonProgress(runner, lesson, progress),
+    )
+  }
+
+  /** Adds the result to the saved status, once the summary has it. A notice stays until the student acts. */
+  #keepTally(): void {
+    const { result } = this.#tutor
+    const tally = result && formatTally(result)
+    if (tally !== undefined && tally !== this.#tally && this.#stored.notices.length === 0) this.#keep(this.#notes)
+    this.#tally = tally
+  }
+
+  /** The keys that the panel offers. In the summary, space is left to the run. */
+  get #hints(): readonly KeyHint[] {
+    if (this.#tutor.step !== "summary") return this.#tutor.hints
+    return [
+      ...(this.#options.taught.next === undefined ? [] : [hint("enter", "next lesson")]),
+      hint("a", "repeat the lesson"),
+    ]
+  }
+
   #draw(): void {
-    const { step, headline, lines, hints, isOpen, isTextOnly } = this.#tutor
+    const { step, headline, lines, isOpen, isTextOnly } = this.#tutor
     const isLast = step === "summary"
     const { activeElement } = document
     const key = activeElement instanceof HTMLElement ? activeElement.dataset.key : undefined
     const {
       lesson: { file },
-      taught: { next, code },
+      taught: { code },
     } = this.#options
     const linkOf = (text: string) => (text === file ? code : undefined)
-    const now = panelOf(step, lines, isLast && next === undefined ? [] : hints, linkOf)
+    const now = panelOf(step, lines, this.#hints, linkOf)
     for (const [id, html] of Object.entries(now)) render(id, html)
     render("rule", headline === undefined ? "" : renderRule(headline))
     document.body.classList.toggle("text-only", isTextOnly)
@@ -97,7 +133,7 @@ export class LessonPanel {
     // Redrawing may have removed the focused button. Focus its replacement, or else the panel.
     const lesson = element("lesson")
     if (key !== undefined && document.activeElement !== activeElement)
-      (lesson.querySelector<HTMLElement>(`[data-key="${key}"]`) ?? lesson).focus()
+      (lesson.querySelector<HTMLElement>(`[data-key="${key}"]`) ?? lesson).focus({ preventScroll: true })
   }
 
   /** Resets the controls at each step, and ends the lesson with the whole card. */
@@ -105,6 +141,10 @@ export class LessonPanel {
     const { lesson, runner } = this.#options
     if (step === document.body.dataset.step) return
     document.body.dataset.step = step
+    // On a phone, the student may have scrolled to the end of the last step.
+    element("lesson").scrollTo(0, 0)
+    scrollTo(0, 0)
+    element("wrong").textContent = ""
     const tool = tools.find(({ kind }) => allowsFault(lesson.challenge, kind)) ?? tools[0]
     elementOf(HTMLSelectElement, "tool").value = tool.kind
     // The summary is no challenge, so it allows every fault.
@@ -119,27 +159,36 @@ export class LessonPanel {
     )
   }
 
-  /** Passes a key to the lesson, and returns whether it was handled. */
-  #press(key: string): boolean {
-    const next = this.#tutor.step === "summary" && key === "space" ? this.#options.taught.next : undefined
-    if (next !== undefined) location.href = next
-    const isHandled = this.#tutor.press(key)
+  /** Does what the panel says for a key. Returns false if the panel does not offer it. */
+  #press(pressed: string): boolean {
+    const offered = this.#hints.flatMap(keysOf)
+    const key = pressed === "enter" && !offered.includes(pressed) ? "space" : pressed
+    if (!offered.includes(key)) return false
+    if (this.#tutor.step !== "summary") this.#tutor.press(key)
+    else if (key === "a") this.#tutor.restart()
+    else location.href = this.#options.taught.next ?? ""
     this.#draw()
-    return isHandled || next !== undefined
+    return true
   }
 
   #listen(): void {
     onButton("lesson", ({ key = "" }) => void this.#press(key))
+    // After a click, space and enter must do what the panel says, so the button may not keep the focus.
+    element("screen").addEventListener("click", ({ detail }) => {
+      if (detail > 0 && document.activeElement?.matches("#screen button"))
+        element("lesson").focus({ preventScroll: true })
+    })
     // Listen in the capture phase, so that the lesson receives a key before the viewer does.
     addEventListener(
       "keydown",
       (event) => {
         const { target, key } = event
-        const name = names[key] ?? key
-        const isOwn = target instanceof Element && target.matches("select,button,summary,a,[data-node]")
-        const isInMenu = target instanceof HTMLElement && target.closest("dialog[open],#written") !== null
-        if (event.ctrlKey || event.metaKey || event.altKey || isInMenu || (isOwn && name !== key)) return
-        if (!this.#press(name)) return
+        const is = (selector: string) => target instanceof Element && target.closest(selector) !== null
+        if (event.ctrlKey || event.metaKey || event.altKey || is("dialog[open],#written")) return
+        // A focused control keeps the keys that activate it. For a node and a link, that is only enter.
+        if (key in names && is(key === "Enter" ? "select,button,summary,a,[data-node]" : "select,button,summary"))
+          return
+        if (!this.#press(names[key] ?? key)) return
         event.preventDefault()
         event.stopImmediatePropagation()
       },
@@ -207,36 +256,5 @@ class PageDisplay implements RunDisplay {
       text: "Choose a fault below the cluster. A click on a node starts it, and another click ends it.",
       hints: [],
     }
-  }
-}
-
-const button = (key: string, text: string, isChosen = false): string =>
-  `<button data-key="${key}" aria-keyshortcuts="${key}"${isChosen ? ' aria-pressed="true"' : ""}><kbd aria-hidden="true">${key}</kbd>${escapeXml(text)}</button>`
-
-const isKey = (lead: string): boolean => /^[a-z]$/.test(lead)
-
-const paragraph = ({ lead, text, look = "plain" }: TutorLine, href: string | undefined): string =>
-  `<p class="${look}">${lead === undefined ? "" : `<b${/^[\w ]+$/.test(lead) ? ' class="dim"' : ""}>${escapeXml(lead)}</b> `}${href === undefined ? escapeXml(text) : `<a href="${escapeXml(href)}">${escapeXml(text)}</a>`}</p>`
-
-/** The panel's containers. They are never replaced, because a screen reader only announces changes to an existing live region. */
-const panel = `<h2 id="step"></h2><div id="text" role="status"></div><div id="options" class="bar"></div><div id="keys" class="bar"></div>`
-
-/** The HTML of each container, by id. A line that starts with a letter becomes an answer button, and `linkOf` may give a text a URL. */
-const panelOf = (
-  step: LessonStep,
-  lines: readonly TutorLine[],
-  hints: readonly KeyHint[],
-  linkOf: (text: string) => string | undefined,
-) => {
-  const options = lines.filter(({ lead = "" }) => isKey(lead))
-  const keys = hints.filter(({ keys }) => /^(\w|\?|space|enter)$/.test(keys))
-  return {
-    step: formatStepName(step),
-    text: lines
-      .filter((line) => line.text !== "" && !options.includes(line))
-      .map((line) => paragraph(line, linkOf(line.text)))
-      .join(""),
-    options: options.map(({ lead = "", text, look }) => button(lead, text, look === "ok")).join(""),
-    keys: keys.map(({ keys, label }) => button(keys, capitalize(label))).join(""),
   }
 }

@@ -1,25 +1,31 @@
 /**
- * A lesson's progress as it is saved. A letter means nothing without its question and its options, so each is saved with a hash of that
+ * A lesson's progress as the terminal and a page save it. A letter means nothing without its question and its options, so each is saved with a hash of that
  * text, and stays as long as the lesson has the same text.
  */
 
-import { createHash } from "node:crypto"
 import * as Schema from "effect/Schema"
-import { goalOf, isPuzzle, type Lesson, type LessonProgress, type LessonStep, lessonSteps, unanswered } from "#lessons"
 import { listed } from "#simulator/text"
+import { deepEqual } from "#simulator/util"
+import { type LessonProgress, type LessonStep, lessonSteps, unanswered } from "./progress.ts"
 
 const Hashes = Schema.Struct({
   questions: Schema.Array(Schema.String),
   challenge: Schema.String,
   repairs: Schema.String,
 })
-type Hashes = typeof Hashes.Type
+
+/** The hashes of a lesson's texts: one for each part, and one of them all. */
+export interface TextHashes {
+  readonly asked: typeof Hashes.Type
+  readonly edition: string
+}
 
 export const SavedProgress = Schema.Struct({
   asked: Schema.optionalKey(Hashes),
   /** Version 0.1.0 saved this one hash of all the texts instead. */
   edition: Schema.optionalKey(Schema.String),
   next: Schema.optionalKey(Schema.Literals(lessonSteps)),
+  question: Schema.optionalKey(Schema.Int),
   isOver: Schema.Boolean,
   answers: Schema.optionalKey(Schema.String),
   solution: Schema.optionalKey(Schema.String),
@@ -28,26 +34,7 @@ export const SavedProgress = Schema.Struct({
 })
 export type SavedProgress = typeof SavedProgress.Type
 
-const hashOf = (texts: unknown): string => createHash("sha256").update(JSON.stringify(texts)).digest("hex").slice(0, 12)
-
-const textsOf = (lesson: Lesson) => {
-  const { questions, challenge, repairs, rule } = lesson
-  return [
-    questions.map(({ prompt, answers }) => [prompt, answers.map(({ text }) => text)]),
-    [rule.text, goalOf(lesson), isPuzzle(challenge) ? challenge.pieces : []],
-    repairs.map(({ text }) => text),
-  ] as const
-}
-
-const hashesOf = (lesson: Lesson): Hashes => {
-  const [questions, challenge, repairs] = textsOf(lesson)
-  return { questions: questions.map(hashOf), challenge: hashOf(challenge), repairs: hashOf(repairs) }
-}
-
-export const toSaved = (lesson: Lesson, progress: LessonProgress): SavedProgress => ({
-  ...progress,
-  asked: hashesOf(lesson),
-})
+export const toSaved = ({ asked }: TextHashes, progress: LessonProgress): SavedProgress => ({ ...progress, asked })
 
 /** Each answer follows its question, which may have moved. */
 const answersTo = (questions: readonly string[], asked: readonly string[], answers: string): string => {
@@ -65,10 +52,10 @@ export interface RestoredProgress {
 }
 
 /** The progress that still applies to a lesson. It resumes at the first part that has changed, and a finished lesson stays finished. */
-export const fromSaved = (lesson: Lesson, saved: SavedProgress): RestoredProgress => {
-  const { asked: _, edition, answers: given = "", solution, repair, ...position } = saved
-  const now = hashesOf(lesson)
-  const then = edition === hashOf(textsOf(lesson)) ? now : saved.asked
+export const fromSaved = (hashes: TextHashes, saved: SavedProgress): RestoredProgress => {
+  const { asked: _, edition, question, answers: given = "", solution, repair, ...position } = saved
+  const now = hashes.asked
+  const then = edition === hashes.edition ? now : saved.asked
   const answers = answersTo(now.questions, then?.questions ?? [], given)
   const keepsSolution = solution === undefined || then?.challenge === now.challenge
   const keepsRepair = repair === undefined || then?.repairs === now.repairs
@@ -82,6 +69,7 @@ export const fromSaved = (lesson: Lesson, saved: SavedProgress): RestoredProgres
   const progress = {
     ...position,
     ...(next && { next }),
+    ...(question !== undefined && deepEqual(then?.questions, now.questions) && { question }),
     ...(answers !== "" && { answers }),
     ...(keepsSolution && solution !== undefined && { solution }),
     ...(keepsRepair && repair !== undefined && { repair }),
@@ -91,7 +79,7 @@ export const fromSaved = (lesson: Lesson, saved: SavedProgress): RestoredProgres
   return { progress, notice: `An update has changed ${parts}, so the lesson asks for your answer again.` }
 }
 
-/** Applies the changes from `before` to `mine` to the progress in the file, which another terminal may have changed too. */
+/** Applies the changes from `before` to `mine` to the saved progress, which another terminal or tab may have changed too. */
 export const merged = (theirs: LessonProgress, before: LessonProgress, mine: LessonProgress): LessonProgress => {
   const latest = (field: (progress: LessonProgress) => string | undefined) =>
     field(mine) === field(before) ? (field(theirs) ?? field(mine)) : field(mine)

@@ -1,0 +1,164 @@
+/** A lesson in a browser, off its script: reloads, changed choices, keys on focused controls, and storage that fails. */
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import { afterAll, assert, beforeAll, describe, expect, it, onTestFinished } from "vitest"
+import { LessonRunner, lessons } from "#lessons"
+import { scenarios } from "#systems"
+import { runCliInline } from "../cli/run-cli.ts"
+import { type Browser, chromium, openBrowser, type Page } from "./browser.ts"
+import { buttonOf, saveLesson, untilPanel } from "./lesson-page.ts"
+import { accessibilityViolations, byId, nodeOf, windows } from "./page-checks.ts"
+
+const lesson = lessons.find(({ name }) => name === "async-replication")
+assert(lesson)
+
+describe.skipIf(chromium === undefined)("the page of a lesson", () => {
+  const folder = mkdtempSync(join(tmpdir(), "snowglobe-lesson-"))
+  let browser: Browser
+  let file: string
+  beforeAll(async () => {
+    browser = await openBrowser()
+    file = await saveLesson(folder, new LessonRunner(scenarios), lesson)
+    writeFileSync(join(folder, "next.html"), "<title>next</title>")
+  })
+  afterAll(async () => {
+    await browser[Symbol.asyncDispose]()
+    rmSync(folder, { recursive: true })
+  })
+
+  const open = async (prelude = "", isStill = true): Promise<Page> => {
+    const page = await browser.open(file, isStill, prelude)
+    onTestFinished(async () => {
+      const problems = page.problems()
+      await page.close()
+      expect(problems).toEqual([])
+    })
+    await untilPanel(page, /1 PREDICT/)
+    return page
+  }
+
+  type Click = readonly [key: string, shown: RegExp]
+  const click = async (page: Page, ...clicks: readonly Click[]): Promise<void> => {
+    for (const [key, shown] of clicks) {
+      await page.tap(buttonOf(key))
+      await untilPanel(page, shown)
+    }
+  }
+  const toAnswer: readonly Click[] = [
+    ["space", /How many/],
+    ["a", /Not in this run/],
+  ]
+  const toChallenge: readonly Click[] = [...toAnswer, ["space", /Paused at 2 s/]]
+  const toFixes: readonly Click[] = [...toChallenge, ["enter", /4 REPAIR IT/]]
+  const toSummary: readonly Click[] = [...toFixes, ["b", /✗ b fails/], ["space", /6 SUMMARY/]]
+
+  it("continues after a reload at every step, also when it is repeated", async () => {
+    const page = await open()
+    const reloaded = async (...clicks: readonly Click[]) => {
+      for (const [key, shown] of clicks) {
+        await click(page, [key, shown])
+        await page.reload()
+        expect(await untilPanel(page, shown)).toMatch(shown)
+      }
+    }
+    await reloaded(...toChallenge)
+    await page.tap(nodeOf("n1"))
+    await click(page, ["space", /✔ reached/])
+    await page.reload()
+    await untilPanel(page, /your best: 1 fault.*Continue/s)
+    await reloaded(["enter", /4 REPAIR IT/], ["b", /✗ b fails/], ["space", /1 of 3 right.*--answers a --faults/s])
+    await click(page, ["a", /1 PREDICT/])
+    await reloaded(...toAnswer)
+  })
+
+  it("has a button for each fix after a wrong one", async () => {
+    const page = await open()
+    await click(page, ...toFixes, ["b", /✗ b fails/])
+    expect(await page.evaluate(`${buttonOf("a")}?.innerText`)).toContain("wait for a quorum")
+    await click(page, ["a", /✔ a passes/])
+    expect(await accessibilityViolations(page)).toEqual([])
+    // The clicked fix does not take the key for itself.
+    await page.type(" ")
+    await untilPanel(page, /6 SUMMARY/)
+  })
+
+  it("shows the result and the command on the first screen of a phone", async () => {
+    const page = await open()
+    await page.resize(...windows[1])
+    await click(page, ...toSummary)
+    expect(await untilPanel(page, /Your result/)).toMatch(
+      /0 of 3 right\s+✗ Question You predicted “none”\. The answer is “3 or 4”\.\s+✗ Challenge .*\s+✗ Fix .* fails\./,
+    )
+    const atEndOfCommand = `(({ x, bottom }) => document.elementFromPoint(x + 12, bottom - 4)?.closest("code")?.textContent)(
+      ${byId("text")}.querySelector("code").getBoundingClientRect())`
+    expect(await page.evaluate(atEndOfCommand)).toBe("npx snowglobe lesson async-replication --answers a --repair b")
+    expect(await accessibilityViolations(page)).toEqual([])
+  })
+
+  it("is finished by keyboard alone, and space does what the panel says", async () => {
+    const page = await open("", false)
+    const press = async (key: string, shown: RegExp) => {
+      await page.type(key)
+      return untilPanel(page, shown)
+    }
+    await press("Enter", /How many/)
+    await press("b", /2 WATCH/)
+    await press(" ", /Right: /)
+    await press(" ", /Paused at 2 s/)
+    await page.until(`${byId("at")}.value === "2000000" && ${nodeOf("n1")} !== undefined`)
+    while ((await page.evaluate("document.activeElement.dataset.node")) !== "n1") await page.type("Tab")
+    await press("Enter", /You 1 fault.*Resume/s)
+    expect(await press(" ", /reached/)).toContain("✔ reached")
+    await press(" ", /4 REPAIR IT/)
+    await press("a", /✔ a passes/)
+    await page.evaluate("document.activeElement.blur()")
+    await press(" ", /3 of 3 right/)
+    for (const label of ["Pause", "Play"]) {
+      await page.type(" ")
+      await page.until(`${byId("play")}?.innerText.includes("${label}")`)
+    }
+    await page.type("Enter")
+    await page.until(`document.title === "next"`)
+  })
+
+  it("refuses a fault after the end of a challenge", async () => {
+    const page = await open()
+    await click(page, ...toChallenge)
+    await page.tap(byId("faults"))
+    for (const key of [..."isolate:n1@100s", "Enter"]) await page.type(key)
+    expect(await page.evaluate(`${byId("wrong")}.textContent`)).toMatch(/^The run of this challenge ends at [\d.]+ s/)
+  })
+
+  it("has a command for the run in which a wrong answer is right", async () => {
+    const page = await open()
+    await click(page, ...toAnswer)
+    const digestOf = `${byId("replay")}.dataset.digest`
+    await page.until(`${digestOf} !== undefined`)
+    const before = await page.evaluate(digestOf)
+    await click(page, ["y", /This is another run/])
+    await page.until(`${digestOf} !== "${before}"`)
+    const command = String(await page.evaluate(`${byId("replay")}.textContent`))
+    expect(command).toMatch(/^npx snowglobe replay sg1\./)
+    const { out } = await runCliInline(...command.split(" ").slice(2), "--json")
+    expect(JSON.parse(out).digest).toBe(await page.evaluate(digestOf))
+  })
+
+  it.each([
+    ["blocked", `Object.defineProperty(window, "localStorage", { get() { throw new Error("denied") } })`],
+    ["full", `Storage.prototype.setItem = () => { throw new Error("quota") }`],
+  ])("says at once that the storage is %s, and works to its end", async (_, prelude) => {
+    const page = await open(prelude)
+    expect(await untilPanel(page, /Continue/)).toContain("This browser cannot save your progress.")
+    await click(page, ...toSummary)
+    await untilPanel(page, /0 of 3 right.*--answers a --repair b.*cannot save/s)
+  })
+
+  it("sets damaged progress aside, and says so", async () => {
+    const key = "snowglobe/lessons/async-replication"
+    const page = await open(`localStorage.setItem("${key}", '{"progress":7}')`)
+    expect(await untilPanel(page, /Continue/)).toContain("Your saved progress was damaged")
+    expect(await page.evaluate(`localStorage.getItem("${key}/damaged")`)).toBe('{"progress":7}')
+    await click(page, ...toAnswer)
+  })
+})

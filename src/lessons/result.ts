@@ -1,0 +1,102 @@
+/** How a student did in a lesson, part by part. The result is plain data, and follows from the submission by runs alone. */
+import * as Result from "effect/Result"
+import { assert } from "#simulator/kit"
+import { beside } from "#simulator/text"
+import type { Interruptible } from "#simulator/util"
+import { lineWidth, trialLabels } from "./format.ts"
+import { correctAnswerIndex, formatScore, gradeAttemptInSlices, parOf, type Score } from "./grading.ts"
+import type { Lesson, Question } from "./lesson.ts"
+import { indexOfLetter, letterOf, type Submission } from "./progress.ts"
+import { isPassed, type LessonRunner } from "./runner.ts"
+import type { TutorLine } from "./tutor/step.ts"
+
+interface Graded {
+  /** What the student has submitted: a letter, or a solution. It is absent if the part was skipped. */
+  readonly given?: string
+  readonly isRight: boolean
+}
+
+export interface LessonResult {
+  /** `right` is the letter of the right answer. */
+  readonly questions: readonly (Graded & { readonly right: string })[]
+  /** Only a solution that reaches the goal has a `score`. */
+  readonly challenge: Graded & { readonly score?: Score; readonly par: Score }
+  readonly repair: Graded
+}
+
+function* gradeQuestion(runner: LessonRunner, lesson: Lesson, question: Question, given = "") {
+  const run = yield* runner.executeInSlices(runner.input(lesson, question.on ?? {}))
+  const right = letterOf(correctAnswerIndex(question, question.measure(run)))
+  const isAnswered = question.answers[indexOfLetter(given)] !== undefined
+  return { ...(isAnswered && { given }), isRight: given === right, right }
+}
+
+function* gradeChallenge(runner: LessonRunner, lesson: Lesson, given: string | undefined) {
+  const par = parOf(runner, lesson)
+  if (given === undefined) return { isRight: false, par }
+  const attempt = Result.getOrUndefined(yield* gradeAttemptInSlices(runner, lesson, given))
+  return attempt?.isMet === true ? { given, isRight: true, score: attempt.score, par } : { given, isRight: false, par }
+}
+
+function* gradeChosenRepair(runner: LessonRunner, lesson: Lesson, given = "") {
+  const repair = lesson.repairs[indexOfLetter(given)]
+  if (repair === undefined) return { isRight: false }
+  for (const trial of runner.trials(lesson, repair))
+    if (!isPassed(lesson, yield* runner.runTrialInSlices(lesson, trial))) return { given, isRight: false }
+  return { given, isRight: true }
+}
+
+/** Grades a submission. It yields between slices of its runs, so that a UI stays responsive. */
+export function* resultInSlices(runner: LessonRunner, lesson: Lesson, given: Submission): Interruptible<LessonResult> {
+  const questions: LessonResult["questions"][number][] = []
+  for (const [nth, question] of lesson.questions.entries())
+    questions.push(yield* gradeQuestion(runner, lesson, question, given.answers?.[nth]))
+  return {
+    questions,
+    challenge: yield* gradeChallenge(runner, lesson, given.solution),
+    repair: yield* gradeChosenRepair(runner, lesson, given.repair),
+  }
+}
+
+/** The number of right parts, as in `3 of 4 right`. */
+export const formatTally = ({ questions, challenge, repair }: LessonResult): string => {
+  const parts = [...questions, challenge, repair]
+  return `${parts.filter(({ isRight }) => isRight).length} of ${parts.length} right`
+}
+
+const quoted = (options: readonly { readonly text: string }[], letter: string): string => {
+  const option = options[indexOfLetter(letter)]
+  assert(option !== undefined, "a result has only the letters of its lesson")
+  return `“${option.text}”`
+}
+
+const lineOf = (label: string, { isRight }: Graded, text: string): TutorLine => ({
+  lead: `${isRight ? "✔" : "✗"} ${label}`,
+  text,
+  look: isRight ? "ok" : "bad",
+})
+
+/** The tally, and a line for each part. */
+export const linesOfResult = (lesson: Lesson, result: LessonResult): readonly TutorLine[] => {
+  const { questions, challenge, repair } = result
+  const answers = questions.map((part, nth) => {
+    const options = lesson.questions[nth]?.answers ?? []
+    const own = part.given === undefined ? "Skipped." : `You predicted ${quoted(options, part.given)}.`
+    const text = part.isRight ? own : `${own} The answer is ${quoted(options, part.right)}.`
+    return lineOf(questions.length === 1 ? "Question" : `Question ${nth + 1}`, part, text)
+  })
+  const won = challenge.score && `You won with ${formatScore(challenge.score)} (par: ${formatScore(challenge.par)}).`
+  const { passes, fails } = trialLabels(lesson)
+  const verdict = repair.isRight ? passes : fails
+  const chosen = repair.given && `Your choice ${quoted(lesson.repairs, repair.given)} ${verdict}.`
+  return [
+    { text: `Your result: ${formatTally(result)}`, look: "strong" },
+    ...answers,
+    lineOf("Challenge", challenge, won ?? "You have not reached the goal with a solution of your own."),
+    lineOf(lesson.repairsAreTests === true ? "Test" : "Fix", repair, chosen ?? "Skipped."),
+  ]
+}
+
+/** The same lines as plain text. */
+export const formatResult = (lesson: Lesson, result: LessonResult): readonly string[] =>
+  linesOfResult(lesson, result).flatMap(({ lead, text }) => (lead ? beside(lead, text, lineWidth, 14) : text))
