@@ -65,7 +65,7 @@ export interface NodeSystemEvents<Inputs> {
   /**
    * Creates an invariant about the final state. `check` runs on a client after the faults have stopped, and receives the operations in the
    * order in which they ended. It returns a sentence if the invariant is violated, and otherwise nothing or `false`. If it throws or takes
-   * longer than `timeout`, it is retried up to 60 times, 1 s apart, for at most 2 minutes. Then it is violated, with its last error.
+   * longer than `timeout`, it is retried every second, for up to 15 minutes. Then it is violated, with its last error.
    * If an assertion fails and a retry passes, the verdict is unknown.
    */
   readonly atEnd: (

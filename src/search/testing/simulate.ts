@@ -22,6 +22,7 @@ import {
   systemShape,
   validateInput,
   validateSize,
+  withLongerWait,
 } from "#simulator/run"
 import { explicitEndOf, Kind } from "#simulator/world"
 import { noteRun } from "./fast-check-plugin.ts"
@@ -122,11 +123,11 @@ export const simulate = <S extends AnySystem>(system: S, options: NoInfer<Simula
 
   for (const wait of waits) {
     const result = runWith(wait)
-    if (operationWithout(Kind.return, result) === undefined) return noteRun(result)
+    if (operationWithout(Kind.return, result) === undefined) return noteRun(withLongerWait(result))
   }
   const result = runWith(longestWait)
   const skipped = operationWithout(Kind.call, result)
-  if (skipped === undefined) return noteRun(result)
+  if (skipped === undefined) return noteRun(withLongerWait(result))
   throw new DefinitionError(
     `simulate: the call of ${skipped.client} at ${skipped.at / 1000} ms never started, because its earlier calls took more than ${longestWait / 1000} s; give it another client, or end the faults with \`for\``,
   )

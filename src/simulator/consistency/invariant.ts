@@ -91,6 +91,8 @@ export interface Checker {
   waits?(): string | undefined
   /** For `eventually`: whether the condition may well be met, and the trace only does not show it. Its deadline then gives no verdict. */
   isUnobserved?(): boolean
+  /** For `eventually`: whether it waits only for work that has begun too late for a deadline at this time. It then meets that deadline. */
+  isUnderWay?(): boolean
   /** For `eventually`: the evidence that the condition is still unmet. */
   pending?(): ViolationDetails
   /** Whether an operation is exempt from the invariant, so that its final check must not repeat it. */

@@ -12,6 +12,7 @@ import {
 } from "#simulator/kernel"
 import {
   actsOnMessages,
+  delaysOneMessage,
   endOf,
   type Fault,
   faultShape,
@@ -69,6 +70,8 @@ export class FaultInjector {
   readonly #calmAt: number
   /** The faults that have had an effect so far. */
   readonly fired = new Set<Fault>()
+  /** When each `late` fault has met its message, by the fault's id, in microseconds. */
+  readonly delayedAt = new Map<string, number>()
   /** The active faults, in order of their start. This is not a map, because two faults may share an id and end separately. */
   readonly #active = new Set<ActiveEntry>()
   #injected = 0
@@ -138,7 +141,11 @@ export class FaultInjector {
   }
 
   #onEffect(fault: Fault): () => void {
-    return () => this.fired.add(fault)
+    if (!delaysOneMessage(fault.kind)) return () => this.fired.add(fault)
+    return () => {
+      this.fired.add(fault)
+      this.delayedAt.set(fault.id, this.#simulation.now)
+    }
   }
 
   /** Counts a process or clock fault if its node is running. Otherwise the fault is dormant, and may act later. */

@@ -2,7 +2,7 @@
 
 import type { ParameterValues } from "#simulator/kit"
 import { deepEqual } from "#simulator/util"
-import { deadlinesBeginAt, hasLongFault, hasShortRecovery } from "../backoff.ts"
+import { deadlinesBeginAt, faultsStopAt, hasLongFault, hasShortRecovery } from "../backoff.ts"
 import { callWaitMillisOf } from "../clients.ts"
 import { type Input, maxRunMicros } from "../input/input.ts"
 import { resolveSetup } from "../resolve.ts"
@@ -45,7 +45,8 @@ const keepsOwnRecovery = ({ storm, defaultRecovery }: Scenario, input: Input): b
 /** The time from which the horizon counts, in microseconds. An end that the user has set already suits the scenario's own faults. */
 const horizonBeginsAt = (scenario: Scenario, input: Input): number => {
   const from = deadlinesBeginAt(input)
-  if (from === input.calmAt || keepsOwnRecovery(scenario, input)) return input.calmAt
+  if (from === input.calmAt) return from
+  if (keepsOwnRecovery(scenario, input)) return faultsStopAt(input)
   if (!hasEndOfScript(scenario, input)) return from
   return from <= deadlinesBeginAt(scenario.script(input.seed)) ? input.calmAt : from
 }
@@ -59,7 +60,10 @@ export const horizonAfterBackoff = (scenario: Scenario, input: Input): number =>
   const from = horizonBeginsAt(scenario, input)
   if (from === input.calmAt) return input.until
   const recovery = 1000 * Math.max(minSettleMillis(scenario), defaultStormOptions.settleMillis)
-  return Math.max(input.until, Math.min(from + recovery, maxRunMicros))
+  // A scenario with a longer recovery phase needs all of it after a late message too.
+  const stop = faultsStopAt(input)
+  const afterLateMessage = stop > input.calmAt ? stop + 1000 * (scenario.storm?.settleMillis ?? 0) : 0
+  return Math.max(input.until, Math.min(Math.max(from + recovery, afterLateMessage), maxRunMicros))
 }
 
 /**
