@@ -6,7 +6,7 @@ import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { defineNodeSystem, type NodeSystemEvents } from "#platform/node"
 import { outsidePromises } from "#simulator/kernel"
-import { type InvariantSpec, never } from "#simulator/kit"
+import { type InvariantSpec, leadsTo, never } from "#simulator/kit"
 import { defineScenario, run } from "#simulator/run"
 import { sleep } from "../network/simulate.ts"
 
@@ -136,5 +136,44 @@ describe("a final check that fails at first", () => {
 
   it("is violated if its assertion never passes", async () => {
     expect(await failingFor(1000, () => assert.equal(1, 2))).toEqual(violated)
+  })
+})
+
+describe("a gap in background work", () => {
+  /** A worker begins a job for each step, and swallows its errors. It also calls `idle` in every second. */
+  const resultOfJobs = async (steps: readonly (() => void)[], idle = () => {}) => {
+    const system = defineNodeSystem({
+      name: "test",
+      description: "A test.",
+      nodes: {
+        worker: async ({ record }) => {
+          setInterval(idle, 1000)
+          for (const [id, step] of steps.entries()) {
+            record("begun", id)
+            await sleep(100)
+            try {
+              step()
+              record("ended", id)
+            } catch {}
+          }
+        },
+      },
+      invariants: ({ facts }) => ({
+        ends: leadsTo("Jobs end.", facts("begun").map(Number), facts("ended").map(Number)),
+      }),
+    })
+    const scenario = defineScenario({ system, name: "test/jobs", script: { calls: [], calmAt: 1000, until: 5000 } })
+    const result = await outsidePromises(() => run(scenario, scenario.script(1)))
+    return { verdict: result.verdict, undecided: result.invariants[0]?.undecided }
+  }
+
+  it("does not accuse a worker whose jobs all meet it", async () => {
+    expect(await resultOfJobs([gap, gap])).toEqual(blamesGap)
+  })
+
+  it("does not hide a job that is stuck for another reason", async () => {
+    expect(await resultOfJobs([bug, bug])).toEqual(violated)
+    expect(await resultOfJobs([fallback, bug])).toEqual(violated)
+    expect(await resultOfJobs([() => {}, bug], fallback)).toEqual(violated)
   })
 })

@@ -12,6 +12,7 @@ export {
   unknown,
 } from "./history.ts"
 export type {
+  AwaitedKind,
   Checker,
   CheckerContext,
   FaultAssumption,

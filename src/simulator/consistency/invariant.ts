@@ -69,6 +69,15 @@ export interface SafetyMargin {
   readonly at: number
 }
 
+/**
+ * The cases in which a liveness property that still waits at its deadline is not simply violated.
+ *
+ * - `evidence`: The condition may well be met, and the trace only does not show it. There is no verdict.
+ * - `recent work`: The work has begun too late for this deadline, which is therefore met.
+ * - `first completion`: None of the work has ever completed. There is no verdict if it has met a gap of the simulation.
+ */
+export type AwaitedKind = "evidence" | "recent work" | "first completion"
+
 /** The checker of one invariant, for one run. */
 export interface Checker {
   /** The kinds of trace entries that the checker receives. Default: all. */
@@ -89,10 +98,8 @@ export interface Checker {
    * stopped.
    */
   waits?(): string | undefined
-  /** For `eventually`: whether the condition may well be met, and the trace only does not show it. Its deadline then gives no verdict. */
-  isUnobserved?(): boolean
-  /** For `eventually`: whether it waits only for work that has begun too late for a deadline at this time. It then meets that deadline. */
-  isUnderWay?(): boolean
+  /** For `eventually`: what it waits for, if that changes the verdict at its deadline. */
+  waitsFor?(): AwaitedKind | undefined
   /** For `eventually`: the evidence that the condition is still unmet. */
   pending?(): ViolationDetails
   /** Whether an operation is exempt from the invariant, so that its final check must not repeat it. */

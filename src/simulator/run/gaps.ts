@@ -3,6 +3,8 @@
  * simulated, and fails the call in its own words. A violation that rests on such a call says nothing about the service.
  *
  * A gap is harmless if the program has a fallback. The proof is a call that has met the same gap, and has succeeded.
+ *
+ * Background work has no call that shows whether it has met a gap. A gap is its suspect only if none of that work has ever completed.
  */
 import { type Entry, type Gap, type GapEncounter, Kind } from "#simulator/kernel"
 import type { World } from "#simulator/world"
@@ -24,6 +26,8 @@ export interface Grounds {
   readonly operation: string
   /** Whether it is about the final state, to which every earlier call has contributed. */
   readonly isFinal: boolean
+  /** Whether it is about work that has begun at its first evidence, and of which nothing has ever completed. */
+  readonly hasNeverWorked: boolean
 }
 
 const keyOf = ({ name, site }: Gap): string => `${name} ${site}`
@@ -32,7 +36,7 @@ const isDuring = ({ entry }: GapEncounter, { start, end }: Call): boolean => sta
 
 /** A pool or a pipeline may send a call's command for another call, so any call in progress may get a server's error. */
 const isOnWayOf = (encounter: GapEncounter, call: Call): boolean =>
-  isDuring(encounter, call) && (encounter.operation === call.id || encounter.isOfServer)
+  isDuring(encounter, call) && (encounter.operation === call.id || (encounter.isOfServer && encounter.operation !== ""))
 
 export class CallGaps {
   readonly #sandbox: World["simulation"]["sandbox"]
@@ -50,18 +54,17 @@ export class CallGaps {
     if (call !== undefined) Object.assign(call, { end: index, isOk: value.outcome._tag === "ok" })
   }
 
-  /** A gap without a fallback on the way of a call that has not succeeded, and on which the violation rests. */
-  behind({ entry, evidence, operation, isFinal }: Grounds): Gap | undefined {
+  /** A gap without a fallback on the way of a call that has not succeeded, and on which the violation rests, or on the way of work that never completes. */
+  behind({ entry, evidence, operation, isFinal, hasNeverWorked }: Grounds): Gap | undefined {
     const { encounters } = this.#sandbox
     if (encounters.length === 0) return undefined
     const cited = new Set([entry, ...evidence])
     const isRelevant = ({ id, start, end }: Call) => isFinal || id === operation || cited.has(start) || cited.has(end)
     const failed = [...this.#calls.values()].filter((call) => isRelevant(call) && !this.#hasSucceeded(call))
     const harmless = new Set(encounters.filter((each) => this.#hasFallback(each)).map(({ gap }) => keyOf(gap)))
-    return encounters.find(
-      (each) =>
-        each.entry <= entry + 1 && !harmless.has(keyOf(each.gap)) && failed.some((call) => isOnWayOf(each, call)),
-    )?.gap
+    const isSuspect = (each: GapEncounter) =>
+      failed.some((call) => isOnWayOf(each, call)) || (hasNeverWorked && each.entry > Math.min(...cited))
+    return encounters.find((each) => each.entry <= entry + 1 && !harmless.has(keyOf(each.gap)) && isSuspect(each))?.gap
   }
 
   /** A client may return a response with the status 500, instead of throwing. */
