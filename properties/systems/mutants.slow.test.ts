@@ -16,9 +16,9 @@ it("a mutant of a system that is used through another has the same result in any
     kind: "blatant",
     description: "a node never applies an entry",
     design: {},
-    file: "systems/replication/algorithm/raft.ts",
-    original: "this.host.apply(entry)",
-    mutated: "void entry",
+    edits: [
+      { file: "systems/replication/algorithm/raft.ts", original: "this.host.apply(entry)", mutated: "void entry" },
+    ],
   }
   const [mutated, correct] = [
     searchFor("checkout", mutant, 1, 1),
@@ -47,13 +47,13 @@ it("every blatant mutant violates an invariant of its system", async () => {
   expect(missed).toEqual([])
 })
 
-it("a mutant's own faults expose it in the first run, and the correct code survives them", async () => {
+it("a mutant's own faults or script expose it in the first run, and the correct code survives them", async () => {
   const scripted = systems.flatMap(({ name }) =>
-    mutantsOf(name).flatMap((mutant) => (mutant.faults === undefined ? [] : { name, mutant })),
+    mutantsOf(name).flatMap((mutant) => ((mutant.faults ?? mutant.script) === undefined ? [] : { name, mutant })),
   )
   const results = await search(
     scripted.flatMap(({ name, mutant }) =>
-      [mutant, { ...mutant, mutated: mutant.original }].map((each) => searchFor(name, each, 1, 1)),
+      [mutant, { ...mutant, edits: [] }].map((each) => searchFor(name, each, 1, 1)),
     ),
   )
   expect(scripted).not.toEqual([])

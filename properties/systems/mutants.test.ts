@@ -1,7 +1,7 @@
 /** The mutants of `npm run flaws` still apply to the sources. */
 import { describe, expect, it } from "vitest"
 import { systems } from "#systems"
-import { mutatedSource } from "../tools/flaws/mutant.ts"
+import { mutatedSources } from "../tools/flaws/mutant.ts"
 import { mutantsOf } from "../tools/flaws/mutants.ts"
 
 describe.each(systems)("the mutants of $name", ({ name, invariants }) => {
@@ -10,8 +10,8 @@ describe.each(systems)("the mutants of $name", ({ name, invariants }) => {
 
   it("apply to the sources, and include a blatant one", () => {
     for (const mutant of all) {
-      expect(() => mutatedSource(mutant)).not.toThrow()
-      expect(mutant.mutated).not.toBe(mutant.original)
+      expect(() => mutatedSources(mutant)).not.toThrow()
+      for (const { original, mutated } of mutant.edits) expect(mutated).not.toBe(original)
       if (mutant.violates !== undefined) expect(invariants.map((each) => each.name)).toContain(mutant.violates)
     }
     expect(blatant).not.toEqual([])

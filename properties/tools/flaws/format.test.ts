@@ -6,18 +6,25 @@ const first = "subtle: a check is missing\n@ a.ts\n- check()\n"
 
 it.each(["\n", "\r\n"])("reads every field of a mutant, with the line ending %j", (ending) => {
   const second =
-    "blatant: a read: it fails\n@ b.ts scenario:b/c violates:safe read=any\n- if (a) {\n-   b()\n-\n+ c()\n+\n"
+    "blatant: a read: it fails\n@ b.ts scenario:b/c violates:safe script:d read=any\n- if (a) {\n-   b()\n-\n+ c()\n+\n@ e.ts\n- e\n+ f\n"
   expect(parseMutants(`${first}\n\n${second}\n`.replaceAll("\n", ending), "m.txt")).toEqual([
-    { kind: "subtle", description: "a check is missing", file: "a.ts", design: {}, original: "check()", mutated: "" },
+    {
+      kind: "subtle",
+      description: "a check is missing",
+      design: {},
+      edits: [{ file: "a.ts", original: "check()", mutated: "" }],
+    },
     {
       kind: "blatant",
       description: "a read: it fails",
-      file: "b.ts",
       scenario: "b/c",
       violates: "safe",
+      script: "d",
       design: { read: "any" },
-      original: "if (a) {\n  b()\n",
-      mutated: "c()\n",
+      edits: [
+        { file: "b.ts", original: "if (a) {\n  b()\n", mutated: "c()\n" },
+        { file: "e.ts", original: "e", mutated: "f" },
+      ],
     },
   ])
 })
@@ -27,6 +34,8 @@ it.each([
   ["no file", "subtle: a bug\n- a", 6],
   ["an unknown option", "subtle: a bug\n@ a.ts violate:safe\n- a", 6],
   ["no original text", "subtle: a bug\n@ a.ts\n+ a", 7],
+  ["no original text in its second edit", "subtle: a bug\n@ a.ts\n- a\n@ b.ts\n+ b", 9],
+  ["an option on its second edit", "subtle: a bug\n@ a.ts\n- a\n@ b.ts violates:safe\n- b", 8],
   ["no space after a mark", "subtle: a bug\n@ a.ts\n- a\n+b", 8],
   ["no empty line before the next mutant", `${first}${first}`, 8],
 ])("names the line of a mutant with %s", (_, text, line) => {

@@ -8,6 +8,14 @@ import { fileURLToPath } from "node:url"
 import { promisify } from "node:util"
 import type { Design } from "#simulator/kit"
 
+export interface Edit {
+  /** The edited file, relative to `src`. */
+  readonly file: string
+  /** Text that occurs exactly once in the file. */
+  readonly original: string
+  readonly mutated: string
+}
+
 export interface Mutant {
   /** The bug, as a clause: "a follower acknowledges an entry before it syncs the entry". */
   readonly description: string
@@ -24,26 +32,28 @@ export interface Mutant {
   readonly violates?: string
   /** Faults that expose a mutant which random runs rarely find, in the syntax of `--faults`. They replace those of the script. */
   readonly faults?: string
-  /** The edited file, relative to `src`. */
-  readonly file: string
-  /** Text that occurs exactly once in the file. */
-  readonly original: string
-  readonly mutated: string
+  /** For a mutant that also needs particular calls: the scenario that exposes it, as an export of the system's `mutant-scripts.ts`. */
+  readonly script?: string
+  readonly edits: readonly Edit[]
 }
 
-export const urlOf = ({ file }: Mutant): URL => new URL(`../../../src/${file}`, import.meta.url)
-
 /**
- * The source of a mutant's file with the edit applied.
+ * The source of each file that a mutant edits, with the edits applied in order, by the file's URL.
  *
- * @throws If the file does not contain the original text exactly once.
+ * @throws If a file does not contain an original text exactly once.
  */
-export const mutatedSource = (mutant: Mutant): string => {
-  const pieces = readFileSync(urlOf(mutant), "utf8").split(mutant.original)
-  if (pieces.length === 2) return pieces.join(mutant.mutated)
-  throw new Error(
-    `src/${mutant.file} contains the original text of "${mutant.description}" ${pieces.length - 1} times; it must contain it once`,
-  )
+export const mutatedSources = ({ description, edits }: Mutant): ReadonlyMap<string, string> => {
+  const sources = new Map<string, string>()
+  for (const { file, original, mutated } of edits) {
+    const url = new URL(`../../../src/${file}`, import.meta.url)
+    const pieces = (sources.get(url.href) ?? readFileSync(url, "utf8")).split(original)
+    if (pieces.length !== 2)
+      throw new Error(
+        `src/${file} contains the original text of "${description}" ${pieces.length - 1} times; it must contain it once`,
+      )
+    sources.set(url.href, pieces.join(mutated))
+  }
+  return sources
 }
 
 /** A search for a violation, with the runs of `snowglobe shake`. */
@@ -79,8 +89,8 @@ export interface SearchResult {
 /** The real time after which a child process counts as hanging, in milliseconds. */
 const timeout = 1_800_000
 
-/** Whether a mutant edits a system. An edit of a lower layer affects everything that its process loads. */
-export const isInSystem = ({ file }: Mutant): boolean => file.startsWith("systems/")
+/** Whether a mutant edits only systems. An edit of a lower layer affects everything that its process loads. */
+export const isInSystem = ({ edits }: Mutant): boolean => edits.every(({ file }) => file.startsWith("systems/"))
 
 const searchInChild = async (searches: readonly Search[]): Promise<readonly SearchResult[]> => {
   const script = fileURLToPath(new URL("find.ts", import.meta.url))

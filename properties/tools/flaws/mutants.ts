@@ -7,8 +7,9 @@
  *     + Effect.never
  *
  * The first line has the kind (`blatant` or `subtle`) and the bug. The second has the file, relative to `src`, and optionally
- * `scenario:NAME`, `violates:INVARIANT`, `faults:FAULTS` and a design as `CHOICE=VALUE`. `Mutant` describes these fields.
+ * `scenario:NAME`, `violates:INVARIANT`, `faults:FAULTS`, `script:NAME` and a design as `CHOICE=VALUE`. `Mutant` describes these fields.
  * The text of the `-` lines must occur exactly once in the file, and may begin or end inside a line. The `+` lines replace it.
+ * Each further line `@ FILE` starts another edit of the same mutant.
  */
 
 import { readFileSync } from "node:fs"
@@ -25,25 +26,29 @@ export const parseMutants = (text: string, path: string): readonly Mutant[] =>
     const expected = (nth: number, what: string): never => {
       throw new Error(`${path}:${text.slice(0, index).split("\n").length + nth}: expected ${what}`)
     }
-    const [title = "", place = "", ...edit] = paragraph.split(/\r?\n/)
+    const [title = "", place = "", ...lines] = paragraph.split(/\r?\n/)
     const [, kind, description = ""] =
       /^(blatant|subtle): (.+)$/.exec(title) ?? expected(0, '"blatant: BUG" or "subtle: BUG"')
     const [, file = "", options = ""] =
-      /^@ (\S+)((?: (?:scenario:|violates:|faults:|[\w-]+=)\S+)*)$/.exec(place) ??
-      expected(1, '"@ FILE [scenario:NAME] [violates:INVARIANT] [faults:FAULTS] [CHOICE=VALUE]..."')
-    for (const [nth, line] of edit.entries()) {
-      if (!/^[-+]( |$)/.test(line)) expected(2 + nth, '"- ORIGINAL", "+ MUTATED" or an empty line')
+      /^@ (\S+)((?: (?:scenario:|violates:|faults:|script:|[\w-]+=)\S+)*)$/.exec(place) ??
+      expected(1, '"@ FILE [scenario:NAME] [violates:INVARIANT] [faults:FAULTS] [script:NAME] [CHOICE=VALUE]..."')
+    const hunks = [{ file, start: 2, lines: [] as string[] }]
+    for (const [nth, line] of lines.entries()) {
+      if (/^@ \S+$/.test(line)) hunks.push({ file: line.slice(2), start: 3 + nth, lines: [] })
+      else if (/^[-+]( |$)/.test(line)) hunks.at(-1)?.lines.push(line)
+      else expected(2 + nth, '"- ORIGINAL", "+ MUTATED", "@ FILE" or an empty line')
     }
-    const side = (mark: string) => edit.flatMap((line) => (line.startsWith(mark) ? line.slice(2) : [])).join("\n")
+    const edits = hunks.map(({ file, start, lines }) => {
+      const side = (mark: string) => lines.flatMap((line) => (line.startsWith(mark) ? line.slice(2) : [])).join("\n")
+      return { file, original: side("-") || expected(start, '"- ORIGINAL"'), mutated: side("+") }
+    })
     const pairs = (pattern: RegExp) => Object.fromEntries([...options.matchAll(pattern)].map(([, ...pair]) => pair))
     return {
       kind: kind as Mutant["kind"],
       description,
-      file,
-      ...pairs(/ (scenario|violates|faults):(\S+)/g),
+      ...pairs(/ (scenario|violates|faults|script):(\S+)/g),
       design: pairs(/ ([\w-]+)=(\S+)/g),
-      original: side("-") || expected(2, '"- ORIGINAL"'),
-      mutated: side("+"),
+      edits,
     }
   })
 
