@@ -1,10 +1,11 @@
 /** Runs that expose a former bug of the correct design. Each needs a load, a name or a timing that a storm does not generate. */
-import { expect, it } from "vitest"
+import { describe, expect, it } from "vitest"
 import { facts, returns, successes } from "#simulator/kit"
 import { collect, defineScenario, every, type RunResult, run } from "#simulator/run"
 import { ring } from "#systems/ring"
 import { Published } from "../../../src/systems/ring/algorithm/facts.ts"
 import { Store } from "../../../src/systems/ring/calls.ts"
+import { lostCutoverResponse } from "./mutant-scripts.ts"
 import { violated } from "./play.ts"
 
 const call = (at: number, client: number, _tag: string, payload = {}) => ({ at, client, call: { _tag, ...payload } })
@@ -94,4 +95,31 @@ it.for([
   const steps = facts(Published).map(({ step }, { time }) => ({ step, time }))
   expect(collect(steps, result).find(({ step }) => step === "dropping")?.time).toBeLessThan(20_000)
   expect(violated(result)).toEqual([])
+})
+
+it("the donors serve no old value while the responses to the cutover are lost", () => {
+  for (let seed = 1; seed <= 10; seed++) {
+    const result = run(lostCutoverResponse, lostCutoverResponse.script(seed), { digest: false, metrics: false })
+    expect(collect(successes(Store, "get"), result)).toHaveLength(33)
+    expect(violated(result)).toEqual([])
+  }
+})
+
+describe("a steady load", () => {
+  const loadVerdict = (faults: string, people: number, design = {}) => {
+    const crowds = every(100, 40, (at, nth) => call(at, 1 + (nth % 5), "crowd", { people, hot: 0, millis: 100 }), 300)
+    const script = { calls: [crowds], faults, calmAt: 6000, until: 14_000 }
+    const scenario = defineScenario({ system: ring, design, parameters: { clients: 5, keys: 200 }, script })
+    const { invariants } = run(scenario, scenario.script(1), { digest: false, metrics: false })
+    return invariants.find(({ name }) => name === "load-is-within-capacity")?.verdict
+  }
+
+  it.for(["crash:s1@500+1s", "pause:s1@500+2s", "isolate:s1@500+4s"])(
+    "may overload a shard while the clients catch up after %s",
+    (faults) => expect(loadVerdict(faults, 120)).toBe("holds"),
+  )
+
+  it("may not overload a shard because of a fault that has held up no call", () => {
+    expect(loadVerdict("crash:s1@0+50", 400, { hot: "none" })).toBe("violated")
+  })
 })
