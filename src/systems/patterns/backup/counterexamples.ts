@@ -4,18 +4,18 @@ import type { Counterexamples } from "#simulator/kit"
 export const counterexamples: Counterexamples = {
   "method=dump": {
     "latest-backup-is-restorable":
-      "sg1.i1ZyBIFQ5zSDpHIFlNwGTlS6SYnJ2aUFupnFukWpoKCCZj6IMDzwDE0MixVMTIuVdJTAKDoWzCgoysxNLKpUKC5JzEtJqlRILErOyCxLVShOzkhNKc1JLQJFeUoiOPZA7s1NLcnIB6XglNLcAqXaWAALhbG",
+      "sg1.i1ZyBIGwfO_C-GwFlNwGTlS6SYnJ2aUFupnFukWpoKCCZj6IMDzwDE0MixVMTIuVdJTAKDoWzCgoysxNLKpUKC5JzEtJqlRILErOyCxLVShOzkhNKc1JLQJFeUoiOPZA7s1NLcnIB6XglNLcAqXaWAAT7-e",
   },
   "overlap=start": {
     "latest-backup-is-restorable":
-      "sg1.VZNNC8IwDIb_SsnZwax1fpwUvIs3QUSyrqNjcytpV5m_XrINYZcckkvy5Hkf8LlfrrIpz6_hJhZpG6VKctR175LKJ2QY1Ry-qf2Ht1byoFKhMq7bNIUVdJvMfneMb0EqELa-NAS8BocGSdsqmpNUe8V2OKreSIPwAdsiH8Q8F15bU_SNIdbEdj1NmhQ4_p6v7aKhBh0cwQekMDleShm1hucPg2KZ",
+      "sg1.VZO7DsIwDEV_JfJMpBJCeUwMbAysSIjBTVOlom0qJykqX4_cVkhdPNiLfXzuEz6P610leevIi1XaJqlkgeadelkHSZZRLeGb2394W61OOhM657rPMtiA3-Xue2B8K1KRsAuVJeA1ODRIxtWDvSh91GxHT3WLNIoQsSuLUSxzEYyzZWossSbOJ5o1KXH6PV_rB0sN9nCGEJHi7Hil1GAMvH4Km7_",
   },
   "target=byte": {
     "restores-match-transfers":
-      "sg1.VZPLCsJADEV_ZcjWChNsoe1KUQRBUNciJW3Th6-WzFTo38uMD3STRRa5ycm9R6jP2fqwXFG2D9Vv2oQdGTbTG9mimVqhu6lYDASQU3EZ-i85xCjSWmHiahjHCpMQY0-Pq1x2283VUXQIf5l9JsLfmV4UAmi6Qcyi7iDF2G3sQ9hLeyMZ56j1BGeJjiCAd08ZS_cyHxVJ0bQPVqZouByuLM5Wfpr_QEneK07TktRsIYV8tPxKRIV9Vw9wegIxeY-",
+      "sg1.VZNPC8IwDMW_SsnVDRp0sHnSizAQxYMnEem6bJ1TN9JO2LeX1j_MSw455CW_vHeC-nrZHHamPeZaTNPG5MmQje_KaRM7Vg9bEVuIoFC6HfofOcQkkVJg5usiTQVmC0wDPaoK3m_zm6foEU6ZfSfC35lBFCIw3cB2XXewxNRvHELYc3NXPK5QyhnOM5lABJ-esE49ymIUirVpniSsNlQON2JvqzAtfKBUwSte0ymuycESitHROxEV9l09wPkFyZUQ",
   },
   "verify=none": {
     "losses-stay-within-the-rpo":
-      "sg1.VZPBCsIwDIZfpeTqCtlkG_M0wQfwLiLd2tGidiPtJj347hIdwnLIIRBIPr7_Akcufb6dchSbtI0hmCBDVEm-XLTOy2iNpImRdKq_z9OfXVNViKIuuJeIkEFkeltGkZQPgyHgAzguinrrFtMWTYmYfaM2kXsqSm2dl4i7PEAG60iEqLzukli3ROit0fPDEGtjx5l-CmjFLuz5-8WQGxIcwI_ewPv6AQhIZJ",
+      "sg1.VVO9CoNADH6V49Z64M8gdtIH6Ohi6RA1ckfbU5LTckPfvaSVghkyBL6EfD9X3Uh1l66tGnVI28yMbDhANC8XrPMmWDS0CCU9DPd1-XNXlVmaqrKQnrNOdBCdjxQFAs8Tkpb7khagwboN6yLl5JuzhdwTKNZlzqdMtuwDxQH82Ee1IxQPFsf1gSSOsfNKP_VHEBsU8viG5Kaoz9rPHvX79gEg-OT",
   },
 }

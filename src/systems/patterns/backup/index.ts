@@ -140,7 +140,11 @@ export const backup = defineSystem({
       },
     ),
     labels(Primary, { since: ({ from }) => `read the log after record ${from}` }),
-    labels(Archive, { put: (file) => (file.start === null ? `store ${formatRecords(file)}` : "store a base backup") }),
+    labels(
+      Archive,
+      { put: (file) => (file.start === null ? `store ${formatRecords(file)}` : "store a base backup") },
+      { fence: () => "a new fencing token" },
+    ),
     labelFor(Receipt, formatReceipt),
     labelFor(Segment, formatRecords),
     labelFor(Contents, ({ backups }) => plural(backups.length, "intact file")),
