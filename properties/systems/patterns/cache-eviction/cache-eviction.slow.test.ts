@@ -1,9 +1,11 @@
 /** The slow counterpart of cache-eviction.test.ts. */
+import * as Result from "effect/Result"
 import { describe, expect, it } from "vitest"
-import type { Input } from "#simulator/run"
+import { sweep } from "#search"
+import { type Input, withParameters } from "#simulator/run"
 import { figure, playing, violated, withoutStacks } from "../../play.ts"
 
-const { play } = playing("cache-eviction")
+const { named, play } = playing("cache-eviction")
 withoutStacks()
 
 describe("the hit rate", () => {
@@ -20,5 +22,18 @@ describe("the hit rate", () => {
     expect(Math.abs(lossFromScans("lru") - 7)).toBeLessThan(2)
     expect(lossFromScans("tinylfu")).toBeLessThan(3)
     expect(violated(play("scan-pollution"))).toEqual(["scans-do-not-flush-the-cache"])
+  })
+})
+
+describe("a small cache, whose hits vary by more than 10 % between calls", () => {
+  const small = Result.getOrThrow(withParameters(named("storm"), { room: 100, keys: 500 }))
+  const firstViolation = (evict: string) => sweep(small, { seed: 1, design: { evict } }, 0, 100).findings[0]
+
+  it.for(["tinylfu", "lfu"])("keeps its popular keys with %s", (evict) => {
+    expect(firstViolation(evict)).toBeUndefined()
+  })
+
+  it.for(["lru", "fifo", "random"])("is flushed by a scan with %s", (evict) => {
+    expect(firstViolation(evict)).toMatchObject({ invariant: "scans-do-not-flush-the-cache" })
   })
 })

@@ -12,10 +12,41 @@ import {
   returns,
   starts,
   successes,
+  type Watch,
 } from "#simulator/kit"
 import { Cache, Lookups, originValue, Site } from "./nodes.ts"
 
 const percent = (share: number): string => `${Math.round(100 * share)} %`
+
+/** The share of all requests that are for the first `count` of `keys` keys, which are the most popular. */
+const popularity = (count: number, keys: number): number => Math.min(1, count / keys) ** 0.25
+
+/** A scan may cost the other clients this share of their hits. */
+const allowedLoss = 0.1
+
+/** Chance alone changes the share of n hits by up to this number, divided by √n. With the default capacity, that is below `allowedLoss`. */
+const samplingError = 3.5
+
+/** Returns a function that tells whether the cache's expected hit rate has fallen by more than `allowedLoss` since the last scan began. */
+const flushedByScan = ({ on, parameters: { keys = 1 } }: Pick<Watch, "on" | "parameters">): (() => boolean) => {
+  const shareOf = (key: number) => popularity(key + 1, keys) - popularity(key, keys)
+  let [expected, beforeScan, isFlushed] = [0, 0, false]
+  on(starts, (_, { node }) => {
+    if (node === "cache") [expected, beforeScan, isFlushed] = [0, 0, false]
+  })
+  on(calls(Site, "scan"), () => {
+    beforeScan = expected
+  })
+  on(facts(Lookups), ({ keys: requested, results }) => {
+    for (const [nth, key] of requested.entries()) {
+      const result = results[nth]
+      if (typeof result === "number") expected += shareOf(key) - shareOf(result)
+      if (result === "added") expected += shareOf(key)
+    }
+    isFlushed ||= expected < (1 - allowedLoss) * beforeScan
+  })
+  return () => isFlushed
+}
 
 export const invariants = {
   "size-stays-within-capacity": bounded(
@@ -26,7 +57,8 @@ export const invariants = {
   ),
   "scans-do-not-flush-the-cache": always(
     "A single scan of all keys reduces the other clients' hits by at most 10 %, relative to an ideal cache.",
-    ({ on, check }) => {
+    ({ on, check, parameters }) => {
+      const isFlushed = flushedByScan({ on, parameters })
       /**
        * The last `browse` before any scan. Only the first scan is checked, because repeated scans make every key
        * popular.
@@ -63,7 +95,10 @@ export const invariants = {
         const baseline = baselines.get(id)
         if (scans === 0 && baselines.has(id)) before = { share, at }
         if (scans !== 1 || baseline === undefined) return
-        check(share >= 0.9 * baseline.share, () => ({
+        const loss = 1 - share / baseline.share
+        // A small cache gets few requests. A loss that chance can explain counts only if the cache has really lost popular keys.
+        const isChance = loss < samplingError / Math.sqrt(idealHits) && !isFlushed()
+        check(loss <= allowedLoss || isChance, () => ({
           because: `users get ${percent(share)} of an ideal cache's hits after a scan, and ${percent(baseline.share)} before`,
           steps: [
             [baseline.at, `users get ${percent(baseline.share)} of an ideal cache's hits`],
@@ -89,8 +124,7 @@ export const invariants = {
   "hit-counts-are-plausible": always(
     "Popular keys get at least 25 % of an ideal cache's hits. An empty cache misses, and a scan hits at most the capacity.",
     ({ on, check, parameters: { keys = 1, room: capacity = 0 } }) => {
-      /** The share of requests that go to the most popular keys that fit. */
-      const ideal = Math.min(1, capacity / keys) ** 0.25
+      const ideal = popularity(capacity, keys)
       let [started, ended] = [0, 0]
       /**
        * The id of the running call, if no other call overlaps it. Other calls, and late or duplicated messages, could
