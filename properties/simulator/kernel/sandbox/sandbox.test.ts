@@ -72,6 +72,34 @@ describe("inside the sandbox", () => {
     )
   })
 
+  describe("a table of handlers by class, as in a copier", () => {
+    const inside = <A>(call: () => A): A => new Simulation({ seed: 1 }).sandbox.enter(call)
+    const tables = () => ({
+      maps: [new Map([[Date, "date"]]), new WeakMap([[Date, "date"]])] as WeakMap<object, string>[],
+      sets: [new Set([Date]), new WeakSet([Date])] as WeakSet<object>[],
+    })
+    const lookUp = ({ maps, sets }: ReturnType<typeof tables>, { constructor: key }: object) => [
+      ...maps.map((map) => map.get(key)),
+      ...[...maps, ...sets].map((table) => table.has(key)),
+    ]
+    const found = ["date", "date", true, true, true, true]
+
+    it("has the handler of a date, on whichever side of the sandbox it was filled", () => {
+      const before = tables()
+      expect(inside(() => lookUp(before, new Date()))).toEqual(found)
+      expect(inside(() => lookUp(tables(), new Date()))).toEqual(found)
+      expect(lookUp(inside(tables), new Date())).toEqual(found)
+    })
+
+    it("has no handler for a subclass, or if none was added, and prefers one that the run has added", () => {
+      const before = tables()
+      const missing = [undefined, undefined, false, false, false, false]
+      expect(inside(() => lookUp(before, new (class extends Date {})()))).toEqual(missing)
+      expect(inside(() => new Map().has(Date))).toBe(false)
+      expect(inside(() => before.maps[0]?.set(Date, "own").get(new Date().constructor))).toBe("own")
+    })
+  })
+
   it("a Date with explicit arguments keeps its value, and is an instance of Date", () => {
     const simulation = new Simulation({ seed: 1 })
     simulation.sandbox.enter(() => {
