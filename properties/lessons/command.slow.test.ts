@@ -201,8 +201,8 @@ describe("with a screen reader", () => {
     const kept = JSON.parse(readFileSync(join(folder, ".snowglobe/lessons.json"), "utf8"))
     expect(kept["sloppy-quorums"]).toMatchObject({ next: "repair it", isOver: false, answers: "bb" })
     for (const [keys, shown] of [
-      ["quorums\rb\r", "1 PREDICT"],
-      ["quorums\r", "2 WATCH"],
+      ["linearizability\rb\r", "1 PREDICT"],
+      ["linearizability\r", "2 WATCH"],
     ] as const) {
       using terminal = open()
       await terminal.until("Which lesson?")
@@ -210,7 +210,7 @@ describe("with a screen reader", () => {
       await terminal.until(shown)
       await terminal.until("Press Enter to continue")
       terminal.press("\u0003")
-      await terminal.until("You left lesson 11 at 2 WATCH")
+      await terminal.until("You left lesson 13 at 2 WATCH")
       await terminal.ended
     }
     using terminal = open()
@@ -220,7 +220,7 @@ describe("with a screen reader", () => {
     await terminal.until("--repair a")
     await terminal.ended
     expect(terminal.output()).toMatch(/With fix a, the invariant holds in the \d+ runs that checked it\./)
-    expect(terminal.output()).toMatch(/Your result: \d of 4 right.*✔ Challenge +You won with 2 faults/s)
+    expect(terminal.output()).toMatch(/Your result: \d of 4 right.*Challenge +You won with 2 faults/s)
     // The screen wraps this line, but the output has it whole, so that it can be copied.
     expect(terminal.output()).toContain(
       "To share:\r\nnpx snowglobe lesson sloppy-quorums --answers bb --faults isolate:n3@2400ms+950ms,isolate:n4@2400ms+950ms --repair a",

@@ -78,6 +78,7 @@ describe.concurrent("in a terminal", () => {
     await until("Price ")
     terminal.press(" ")
     await until("In practice")
+    await until("Your result")
     await until("To share")
     terminal.press("q")
     expect(await terminal.ended).toMatchObject({ code: 0, sane: true, mainScreen: true })
