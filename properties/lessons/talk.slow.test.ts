@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest"
 import { LessonRunner, lessons } from "#lessons"
 import { folderOf, scenarios } from "#systems"
 import { parseTalk, tenMinutes } from "../../src/cli/lesson/talk-file.ts"
-import { Presenter } from "../../src/ui/lesson/talk-controller.ts"
+import { Presenter, rehearseTalk } from "../../src/ui/lesson/talk-controller.ts"
 import { talkFrameOf } from "../tools/headless.ts"
 
 const parse = (text: string) => Result.getOrThrow(parseTalk(text, lessons, scenarios))
@@ -127,4 +127,12 @@ it("space alone plays the cluster to its card, and the search to a shrunk counte
   const failing = screens.filter((screen) => /^.*✔/.test(screen) && /(?<!\b0) failed/.test(screen))
   expect(failing).not.toEqual([])
   for (const screen of failing) expect(screen).toMatch(/^.*calls may fail/)
+})
+
+it("a rehearsal gives no time to a slide that is paused from its first frame", () => {
+  const beats = parse("async-replication predict\nduplicate-delivery summary\nasync-replication watch")
+  const options = { beats, scenarios, runner: new LessonRunner(scenarios), begins: () => {} }
+  const [predict, summary, watch] = Array.from(rehearseTalk(options), ({ millis }) => millis)
+  expect([predict, summary]).toEqual([0, 0])
+  expect(watch).toBeGreaterThan(3000)
 })

@@ -13,6 +13,11 @@ import { toLesson, toRun, toSystem, User } from "./user.ts"
 const inRun = () => new User(toRun("replication/lost-write"))
 const inTalk = () => new User({ _tag: "talk" })
 const inRunOfTalk = () => inTalk().does("space space")
+const atEndOfTalk = () => {
+  const user = inTalk()
+  while (user.navigator.top?._tag === "talk" && user.navigator.top.model.isUnfinished) user.does("n")
+  return user
+}
 const inLesson = (name: string, next: LessonStep) =>
   new User(toLesson(name), { notesOf: () => ({ ...noProgress, next }) })
 
@@ -44,6 +49,7 @@ describe("each key in the key bar changes the screen", () => {
     ["a puzzle", () => inLesson("consistent-hashing", "break it")],
     ["a repair", () => inLesson("quorums", "repair it")],
     ["the talk", inRunOfTalk],
+    ["the talk, after a fault of the speaker", () => inRunOfTalk().does("down x 1s")],
   ])("in %s", (_, open) =>
     fc.assert(
       fc.property(fc.array(step, { minLength: 12, maxLength: 12 }), (steps) => {
@@ -72,6 +78,40 @@ describe("each key in the key bar changes the screen", () => {
       { numRuns: runs(3), endOnFailure: true },
     ),
   )
+})
+
+describe("no key discards an action of the user without a word", () => {
+  const keys = fc.constantFrom(..."x x c h w left left , r space enter d 1s 3s".split(" "))
+
+  /** The session on the screen, if there is one. */
+  const actionsOf = ({ navigator }: User) => navigator.lastRun?.session.actions ?? []
+
+  it.each<readonly [string, () => User]>([
+    ["a scenario", inRun],
+    ["a system that is used by hand", () => new User(toSystem("dynamo"))],
+  ])("in %s", (_, open) =>
+    fc.assert(
+      fc.property(fc.array(keys, { minLength: 10, maxLength: 14 }), (script) => {
+        const user = open()
+        for (const key of script) {
+          const before = actionsOf(user)
+          const after = actionsOf(user.does(key))
+          const lost = before.filter(({ _tag, at }) => !after.some((each) => each._tag === _tag && each.at === at))
+          if (lost.length > 0) expect(user.screen).toMatch(new RegExp(`your ${lost.length} (later )?action`))
+        }
+      }),
+      { numRuns: runs(4), endOnFailure: true, examples: [["x 1s h 1s left left left c 1s r".split(" ")]] },
+    ),
+  )
+
+  it("in the talk", () => expect(inRunOfTalk().does("down x 0.5s r").screen).toMatch(/without your \d+ action/))
+})
+
+it("space continues from a card that the user has opened after the last step", () => {
+  const user = new User(toRun("replication/two-of-five"))
+  while (!user.keyBar.includes("enter why")) user.does("space wait")
+  expect(user.does("enter").keyBar).toContain("esc close")
+  expect(user.does("space 1s").keyBar).not.toContain("esc close")
 })
 
 describe("text", () => {
@@ -228,9 +268,26 @@ describe("the talk", () => {
     expect(inRunOfTalk().does("?").screen).not.toMatch(/one event back|search|next scenario/)
   })
 
-  it("pauses a run with the speaker's fault before it leaves the slide", () => {
+  const timeOf = ({ screen }: User) => Number(/[‖▸] ([\d.]+) s/.exec(screen)?.[1] ?? expect.fail(screen))
+
+  it.each(["space", "h"])("plays on after the speaker's own fault, a pause and %s", (key) => {
     const user = inRunOfTalk().does("down x 2s space")
-    expect(user.screen).toMatch(/cluster\/region-lost.*‖ [\d.]+ s/s)
-    expect(user.does("space").screen).not.toContain("cluster/region-lost")
+    const pausedAt = timeOf(user)
+    expect(user.keyBar).toMatch(/space play .*n next slide/)
+    expect(timeOf(user.does("1s"))).toBe(pausedAt)
+    expect(timeOf(user.does(`${key} 2s`))).toBeGreaterThan(pausedAt)
+    expect(user.screen).toMatch(/cluster\/region-lost.*space pause/s)
+  })
+
+  it.each(["n", "pagedown"])("leaves a run with the speaker's fault on %s", (key) => {
+    expect(inRunOfTalk().does(`down x 2s ${key}`).screen).toContain("An invariant is a rule")
+  })
+
+  it("shows its end after the last slide, and returns from there", () => {
+    const user = atEndOfTalk()
+    const last = user.screen
+    expect(user.does("space").keyBar).toContain("space back to the last slide")
+    expect(user.does("space").screen).toBe(last)
+    expect(user.does("space q").navigator.hasQuit).toBe(true)
   })
 })

@@ -58,7 +58,13 @@ const board: View.BoardSpec = ({ on, keep, say, cluster }) => {
     const boxes = cluster.nodes("n").map((id): View.Box => {
       const won = [...leaders].filter(([, nodes]) => nodes.includes(id))
       const cells = won.map(([term, nodes]) => ({ glyph: `${term}`, colour: nodes.length > 1 ? "bad" : "ok" }) as const)
-      return { id, rows: [{ cells, lines: 3 }] }
+      return {
+        id,
+        rows: [
+          { left: [["terms won", "dim"]], right: [[`${won.length}`]] },
+          { cells, lines: 3 },
+        ],
+      }
     })
     const terms = [
       { count: leaders.size - shared, label: "with one leader", colour: "ok" },

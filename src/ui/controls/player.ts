@@ -275,6 +275,20 @@ export class Player {
     return this.mode === "live" || this.mode === "replay"
   }
 
+  /** Plays to a stop at once. */
+  skipTo({ at }: CaptionStop): void {
+    this.followScript()
+    if (this.isReady) this.play(at - this.#session.at)
+  }
+
+  /** Pauses for a card. After the last step, that passes the card's own stop, which would otherwise show it again. */
+  pauseForCard(): void {
+    const { at } = this.#session
+    const next = this.stops.find((stop) => stop.at > at)
+    if (next?.opensCard === true && at >= this.#narrator.lastNeeded) this.skipTo(next)
+    this.pause()
+  }
+
   /** Advances to `until`, and dismisses the new violations on the way. It needs a loop, because `pass` returns at each of them. */
   #passThroughViolations(until: number): void {
     const session = this.#session
