@@ -164,4 +164,12 @@ describe("if drawing fails", () => {
     const printed = pty.output().split("\u001b[?1049l").at(-1)
     expect(printed).toMatch(/✗ \w+-[\w-]+.*replay sg\d\..*internal error: Error: broken frame/s)
   })
+
+  it("in the user's own board is bad input, with one line and no stack", async () => {
+    const file = `${import.meta.dirname}/../support/fixtures/wrong-board.ts`
+    using pty = openPty([process.execPath, bin, "run", "drawn/storm", "--load", file, "--tui"])
+    expect(await pty.ended).toMatchObject({ code: 3, mainScreen: true })
+    expect(pty.output()).toMatch(/snowglobe: the board of drawn:\s+draw\(\)\S+rows\[0]\.left\[0]/)
+    expect(pty.output()).not.toMatch(/internal error|\.js:\d/)
+  })
 })

@@ -40,7 +40,7 @@ it.each([
   [() => ({ draw: () => ({ columns: [] }) }), /draw\(\)\.tally is undefined/],
   [() => ({ tally }), /its result\.draw is undefined; expected a function$/],
   [() => ({ draw: failing }), /^the board of drawn throws at .*mistakes\.test\.ts:\d+.*: TypeError: no luck$/],
-  [({ on }: View.BoardWatch) => on(Events.starts, failing), /throws at .*no luck$/],
+  [({ on }: Parameters<View.BoardSpec>[0]) => on(Events.starts, failing), /throws at .*no luck$/],
 ])("%#: %s", (board, line) => {
   expect(() => draw(board)).toThrow(DefinitionError)
   expect(() => draw(board)).toThrow(line)
