@@ -41,11 +41,11 @@ const expectSoundFrames = (run: Run, frames: number): void => {
       const boxes = layout.marks
         .flatMap((mark) => (mark.kind === "frame" ? [mark.x, mark.y, mark.width, mark.height] : []))
         .join()
-      // A partition sorts the boxes by their side, and a long reason for a violation takes some of their rows.
+      // A partition sorts the boxes of columns by their side, and a long reason for a violation takes some of their rows.
       // The cluster's boxes grow when a shard joins.
       const shards = board.model.regions && board.model.columns[2]?.boxes?.[0]?.rows.length
       const room = `${width} ${shards} ${layOutCaptions(board, width, height, options).top}`
-      if (!layout.marks.some((mark) => isPartition(mark) || ("text" in mark && mark.text.includes("╌")))) {
+      if (!layout.marks.some(isPartition)) {
         expect(boxes, `the boxes ${where}`).toBe(places.get(room) ?? boxes)
         places.set(room, boxes)
       }

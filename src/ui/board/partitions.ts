@@ -18,6 +18,9 @@ export const sidesOf = (nodes: readonly string[], { isCut }: Pick<LiveCluster, "
   return sides
 }
 
+/** Whether only single nodes are cut off. They keep their places, so that the click that has isolated one also reconnects it. */
+export const areLoneNodes = (sides: Sides): boolean => sides.filter(({ length }) => length > 1).length <= 1
+
 /** The regions of a grid, grouped in the same way. */
 export const regionsBySide = (regions: readonly string[], { reachability }: LiveCluster): Sides =>
   sidesOf(regions, { isCut: (one, other) => reachability.areRegionsApart(one, other) })
@@ -101,15 +104,25 @@ const lineAbove = (side: number, columns: Columns, range: ColumnRange): Partitio
   return { side, first, last }
 }
 
-/** Sorts the boxes of a range of columns by their side, with the largest side on top. It is undefined if they are all on one side. */
-const arrangeRange = (given: Columns, range: ColumnRange, cluster: LiveCluster): Arrangement | undefined => {
-  const inRange = given.slice(range.first, range.last + 1)
-  const nodes = new Set(inRange.flat().flatMap(cluster.nodesOf))
-  const sides = sidesOf([...nodes], cluster).toSorted((a, b) => b.length - a.length)
+/** Sorts the boxes of some columns by their side, with the largest side on top. If that would move a lone node, it is undefined. */
+const sortedBySide = (columns: Columns, cluster: LiveCluster) => {
+  const nodesIn = (all: Columns) => all.flat().flatMap(cluster.nodesOf)
+  const sortedBy = (order: Sides) =>
+    columns.map((boxes) => boxes.flatMap((box) => assignSides(box, order, cluster)).sort((a, b) => a.side - b.side))
+  const sides = sidesOf([...new Set(nodesIn(columns))], cluster).toSorted((a, b) => b.length - a.length)
   if (sides.length < 2) return undefined
-  const sorted = inRange.map((boxes) =>
-    boxes.flatMap((box) => assignSides(box, sides, cluster)).sort((a, b) => a.side - b.side),
-  )
+  if (!areLoneNodes(sides)) return sortedBy(sides)
+  // Lone nodes may lie above the largest side, as well as below it.
+  const [largest = [], ...lone] = sides
+  return sides
+    .map((_, above) => sortedBy(lone.toSpliced(above, 0, largest)))
+    .find((sorted) => nodesIn(sorted).join() === nodesIn(columns).join())
+}
+
+/** Arranges a range of columns. It is undefined if no line can divide them. */
+const arrangeRange = (given: Columns, range: ColumnRange, cluster: LiveCluster): Arrangement | undefined => {
+  const sorted = sortedBySide(given.slice(range.first, range.last + 1), cluster)
+  if (sorted === undefined) return undefined
   // A side has no box if each of its nodes is a minority in a group.
   const drawnSides = [...new Set(sorted.flat().map(({ side }) => side))].sort((a, b) => a - b)
   if (drawnSides.length < 2) return undefined
