@@ -64,6 +64,7 @@ export interface Browser extends AsyncDisposable {
 const namedKeys: Readonly<Record<string, object>> = {
   " ": { windowsVirtualKeyCode: 32, code: "Space" },
   Enter: { windowsVirtualKeyCode: 13, text: "\r" },
+  ArrowRight: { windowsVirtualKeyCode: 39, text: "" },
   Tab: { windowsVirtualKeyCode: 9, text: "" },
 }
 

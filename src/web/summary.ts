@@ -9,6 +9,7 @@ import {
   replayCommand,
   type Scenario,
   searchAdvice,
+  whyUnsavable,
   withLoadFlags,
 } from "#simulator/run"
 import type { Film } from "#ui/film"
@@ -56,7 +57,10 @@ const formatDesign = (scenario: Scenario, input: Pick<Input, "design" | "size">)
 /** The command that replays a run, or a sentence that says why there is none. */
 export const formatReplay = (result: RunResult, load: readonly string[]): string => {
   const command = replayCommand(result)
-  return command === undefined ? "This run is too long for a replay command." : withLoadFlags(command, load)
+  if (command !== undefined) return withLoadFlags(command, load)
+  const unsavable = whyUnsavable(result.input)
+  if (unsavable !== undefined) return `This run has no replay command, because ${unsavable}.`
+  return "This run has too many calls and faults for a replay command."
 }
 
 /** A run to export. */

@@ -1,20 +1,13 @@
 /** Injects and heals faults. The board's captions report their effects, so a notice appears only if nothing could be done. */
 
-import { type Fault, type FaultKind, faultShape } from "#simulator/world"
+import * as Result from "effect/Result"
+import type { Fault, FaultKind } from "#simulator/world"
 import { regionalFaults } from "#ui/board"
 import { interceptingKind } from "../session/actions.ts"
+import { healableIn, healedByRestart, isDown, whyTooLate } from "../session/fault-rules.ts"
 import type { FaultRequest } from "../session/session.ts"
 import type { Commands } from "./commands.ts"
 import { deliveryMenu, faultRows } from "./fault-menus.ts"
-
-/** Whether a fault targets this very node, and has ended its process. */
-const keepsDown = ({ kind, target }: Fault, node: string): boolean => {
-  const { process, targetKind } = faultShape(kind)
-  return process === "ended" && targetKind === "node" && target === node
-}
-
-/** Why the user cannot end a fault that is active. */
-export const scriptedFaultNotice = "You can heal only your own faults, and not those of the challenge."
 
 export class FaultActions {
   readonly #controller: Commands
@@ -23,11 +16,10 @@ export class FaultActions {
     this.#controller = controller
   }
 
-  /** The active faults that the user may end. A challenge is graded with all faults of its script, so the run must keep those. */
+  /** The active faults that the user may end. */
   get healable(): readonly Fault[] {
     const { session, options } = this.#controller
-    const fixed = options.isLesson === true ? session.originalFaults : []
-    return session.view.activeFaults.map(({ fault }) => fault).filter(({ id }) => fixed.every((each) => each.id !== id))
+    return healableIn(session.view, options.isLesson === true ? session.originalFaults : [])
   }
 
   /** Toggles a fault of default strength on the selected node or region. */
@@ -37,9 +29,7 @@ export class FaultActions {
       this.#chooseRow(regionalFaults[kind], "That fault applies to one node. Click it, or open its tier with 1 to 5.")
       return
     }
-    const health = session.view.healthOf(focus.selected)
-    const isDown = health === "down" || health === "stopping"
-    if (kind === "crash" && isDown) this.#restart(node.id)
+    if (kind === "crash" && isDown(session.view, focus.selected)) this.#restart(node.id)
     else this.#chooseRow(kind, `${node.id} is a client, so only network faults apply to it.`)
   }
 
@@ -52,23 +42,18 @@ export class FaultActions {
 
   /** Heals the faults that keep a node down, or says why it cannot restart. */
   #restart(node: string): void {
-    const { view, run, at } = this.#controller.session
-    const causes = this.healable.filter((fault) => keepsDown(fault, node))
-    const hasFixedCause = view.activeFaults.some(({ fault }) => keepsDown(fault, node))
-    const state = run.world.directory.node(node)
-    const isShutDown = state?.gone === true && state.bootedAt <= at
-    if (causes.length > 0) this.heal(causes.map(({ id }) => id))
-    else if (hasFixedCause) this.#controller.notify(scriptedFaultNotice)
-    else if (isShutDown) this.#controller.notify(`${node} is shut down for the rest of the run.`)
-    else this.#controller.notify(`${node} is down because of another fault. Press h to heal all faults.`)
+    const causes = healedByRestart(node, this.#controller.session, this.healable, "Press h to heal all faults.")
+    if (Result.isSuccess(causes)) this.heal(causes.success.map(({ id }) => id))
+    else this.#controller.notify(causes.failure)
   }
 
   inject(request: FaultRequest): void {
     const { session, options } = this.#controller
     const refusal = options.whyForbidden?.(request.kind)
+    const late = whyTooLate(session.run.input, session.at)
     if (refusal !== undefined) this.#controller.notify(refusal)
-    else if (session.at < session.run.input.calmAt) this.#controller.change(() => session.inject(request))
-    else this.#controller.notify("The recovery phase has no faults. Press ← to go back, or r to restart.")
+    else if (late === undefined) this.#controller.change(() => session.inject(request))
+    else this.#controller.notify(`${late} Press ← to go back, or r to restart.`)
   }
 
   heal(ids: readonly string[]): void {

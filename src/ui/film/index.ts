@@ -6,6 +6,7 @@ import { type ViolationInfo, violationsOf } from "../session/invariant-status.ts
 import { openingOf } from "../session/opening.ts"
 import { type FaultMarker, Snapshots } from "../session/snapshots.ts"
 
+export { healableIn, healedByRestart, isDown, scriptedFaultNotice, whyTooLate } from "../session/fault-rules.ts"
 export { openingOf } from "../session/opening.ts"
 export { type CaptionStop, type CardPlayback, rateToEnd, storyOf, violationOf } from "./story.ts"
 
@@ -50,6 +51,10 @@ export class Film {
 
   get input(): Input {
     return this.#run.input
+  }
+
+  get run(): Run {
+    return this.#run
   }
 
   /** The normal speed, in virtual microseconds per wall second. */

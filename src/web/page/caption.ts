@@ -17,8 +17,8 @@ const caption = (lead: string, text: string, colour = "strong"): Caption => ({
   html: `${lead}<span class="${colour}">${escapeXml(text)}</span>`,
 })
 
-/** The headline that replaces the question. That of a card describes its failing run, so a fixed run has its own. */
-export const outcomeOf = (playback: Playback): Headline | undefined => {
+/** The headline of a card describes its failing run, so a fixed run has its own. */
+const headlineAt = (playback: Playback): Headline | undefined => {
   const { explanation, scene } = playback.current
   const { counterexampleTo, violation, result } = scene.film
   const { isOver } = playback.displayed
@@ -27,6 +27,12 @@ export const outcomeOf = (playback: Playback): Headline | undefined => {
     return isOver && result !== undefined ? conclusionHeadline(result) : undefined
   if (playback.pictures.pane === "card" && explanation?.card) return explanation.outcome
   return isOver || playback.isFix ? explanation?.outcome : undefined
+}
+
+/** The headline that replaces the question, with the board's names for nodes. */
+export const outcomeOf = (playback: Playback, { names }: RunBoard): Headline | undefined => {
+  const headline = headlineAt(playback)
+  return headline && { ...headline, title: proseWith(names, headline.title), answer: proseWith(names, headline.answer) }
 }
 
 /** The sentence of the last stop until the board has a newer one, and the verdict at the end of a run without stops. */
@@ -42,7 +48,7 @@ export const captionOf = (playback: Playback, board: RunBoard, allowsFaults: boo
   const { at, isOver } = playback.displayed
   const stop = stops.findLast((each) => each.at <= at && each.text !== "")
   const verdict = formatVerdict(film)
-  if (playback.refusal !== undefined) return caption("", playback.refusal, "warn")
+  if (playback.refusal !== undefined) return narrate("", playback.refusal, "warn")
   if (playback.sent.demo !== undefined && !playback.isChanged) return caption("", playback.sent.demo.caption)
   const failure = playback.shown.passage && playback.violation
   if (failure) return narrate(`<time>${formatBoardTime(failure.at)}</time>`, `✗ ${failure.because}`, "bad")

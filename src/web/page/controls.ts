@@ -2,6 +2,7 @@
 /** Draws the controls below a page's picture, and the replay command. */
 
 import { formatSeconds } from "#simulator/text"
+import { whyTooLate } from "#ui/film"
 import { formatReplay } from "../summary.ts"
 import { escapeXml } from "../svg/xml.ts"
 import { element, elementOf, render } from "./dom.ts"
@@ -17,16 +18,16 @@ export interface Allowed {
 export const actionOf = (
   playback: Playback,
   allows: Allowed,
-): readonly [act: "crash" | "play" | "fix" | "undo", label: string] | undefined => {
+): readonly [act: "crash" | "play" | "fix" | "reset", label: string] | undefined => {
   const { input, scene } = playback.current
   const { at, isOver, isPlaying } = playback.displayed
   const { lesson, demo } = playback.sent
   if (lesson !== undefined && !allows.designs) return undefined
-  if (playback.shown.scenario.needsFault && input.faults.length === 0)
+  if (playback.shown.scenario.needsFault && input.faults.length === 0 && whyTooLate(input, at) === undefined)
     return ["crash", demo?.action ?? `Crash ${playback.leader}`]
   if (playback.fix !== undefined && (isOver || playback.pictures.pane === "card"))
     return ["fix", playback.fix.stop.label === "Fix" ? "Play the fix" : "Play the other run"]
-  if (isOver) return playback.isChanged && playback.current.explanation ? ["undo", "Start again"] : undefined
+  if (isOver) return playback.isChanged && playback.current.explanation ? ["reset", "Start again"] : undefined
   return isPlaying ? undefined : ["play", at === scene.from ? "Start" : "Continue"]
 }
 

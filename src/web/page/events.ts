@@ -49,13 +49,15 @@ export const listen = (page: Page, playback: Playback, faults: FaultEditor): voi
   const clicks: Readonly<Record<string, (event: Event) => void>> = {
     play: () => shortcuts[" "]?.(),
     undo: () => {
-      playback.reset()
-      element("play").focus({ preventScroll: true })
+      playback.undo()
+      // The button is about to be hidden.
+      if (!playback.isChanged) element("play").focus({ preventScroll: true })
     },
     action: (event) => {
       const [act = ""] = actionOf(playback, page.allows) ?? []
       if (act === "crash") shortcuts.x?.()
       else if (act === "fix") playback.playFix()
+      else if (act === "reset") playback.reset()
       else clicks[act]?.(event)
     },
     cluster: (event) => pick(event),

@@ -3,9 +3,10 @@
 
 import * as Result from "effect/Result"
 import { formatTime, type Input, withFaults } from "#simulator/run"
+import { formatSeconds } from "#simulator/text"
 import type { Fault } from "#simulator/world"
 import { regionalFaults } from "#ui/board"
-import { leadMicros } from "#ui/film"
+import { healableIn, healedByRestart, isDown, leadMicros, scriptedFaultNotice, whyTooLate } from "#ui/film"
 import type { Allowed } from "./controls.ts"
 import { element } from "./dom.ts"
 import { tools } from "./menus.ts"
@@ -17,6 +18,14 @@ export interface FaultRules {
   readonly allows: Allowed
   readonly whyForbidden: (fault: Fault) => string | undefined
 }
+
+/** Ends some faults of an input at a time in microseconds. */
+const withEnded = (input: Input, ended: readonly Fault[], at: number): Input => ({
+  ...input,
+  faults: input.faults.map((each) =>
+    ended.some(({ id }) => id === each.id) ? { ...each, for: Math.max(shortestFault, at - each.at) } : each,
+  ),
+})
 
 export class FaultEditor {
   readonly #playback: Playback
@@ -45,32 +54,49 @@ export class FaultEditor {
       this.#waiting = { tool, node, scene: this.#playback.current.scene }
       return
     }
-    const { scenario, from, pauses } = this.#playback.shown
-    const { input } = this.#playback.current
-    // The recovery phase has no faults, so the run then starts over.
-    const isLate = pauses === undefined && this.#playback.player.at >= input.calmAt
-    const at = shortestFault * Math.ceil((isLate ? from : this.#playback.player.at) / shortestFault)
-    const { activeFaults, cast } = this.#playback.view
-    const { client } = cast.find(({ id }) => id === node) ?? {}
+    const at = shortestFault * Math.ceil(this.#playback.player.at / shortestFault)
+    const changed = Result.flatMap(this.#toggled(tool, node, at), (each) => this.#ifAllowed(each))
+    if (Result.isSuccess(changed)) this.#playback.change(changed.success, at)
+    else this.#playback.refuse(changed.failure)
+  }
+
+  /** The input after a click on a node or a region at the time `at`, or why the click is refused. */
+  #toggled(tool: string, node: string, at: number): Result.Result<Input, string> {
+    const { shown, view, current } = this.#playback
+    const { input, scene } = current
+    const late = whyTooLate(input, at)
+    if (late !== undefined)
+      return Result.fail(`${late} Move the slider back to before ${formatSeconds(input.calmAt)} s.`)
+
+    const healable = healableIn(view, shown.pauses === undefined ? [] : shown.input.faults)
+    const index = view.cast.findIndex(({ id }) => id === node)
+    const { client } = view.cast[index] ?? {}
+    if (tool === "crash" && client === false && isDown(view, index)) {
+      const causes = healedByRestart(
+        node,
+        { run: scene.film.run, view },
+        healable,
+        "Click the region or node that has it.",
+      )
+      return Result.map(causes, (faults) => withEnded(input, faults, at))
+    }
+
     const isRegion = client === undefined
     const kind = (isRegion && regionalFaults[tool]) || tool
-    const servers = cast.flatMap((each) => (each.client || each.id === node ? [] : each.id))
+    const servers = view.cast.flatMap((each) => (each.client || each.id === node ? [] : each.id))
     const target = kind === "partition" ? `${node}|${servers.join("+")}` : node
-    const active = activeFaults.find(({ fault }) => fault.kind === kind && fault.target === target)?.fault
-    const ended = input.faults.map((each) =>
-      each.id === active?.id ? { ...each, for: Math.max(shortestFault, at - each.at) } : each,
-    )
+    const isSame = (fault: Fault) => fault.kind === kind && fault.target === target
+    if (healable.some(isSame)) return Result.succeed(withEnded(input, healable.filter(isSame), at))
+    if (view.activeFaults.some(({ fault }) => isSame(fault))) return Result.fail(scriptedFaultNotice)
+
     const { value = "" } = tools.find((each) => each.kind === kind) ?? {}
-    const changed = active
-      ? Result.succeed({ ...input, faults: ended })
-      : withFaults(scenario, input, `${kind}:${target}${value}@${formatTime(at)}`)
-    const explain = (failure: string): string => {
-      if (client) return `${node} is a client, so it can only be isolated.`
-      return isRegion ? `${node} is a region, so it can only crash or be isolated.` : failure
-    }
-    const allowed = Result.flatMap(Result.mapError(changed, explain), (each) => this.#ifAllowed(each))
-    if (Result.isSuccess(allowed)) this.#playback.change(allowed.success, at)
-    else this.#playback.refuse(allowed.failure)
+    return Result.mapError(
+      withFaults(shown.scenario, input, `${kind}:${target}${value}@${formatTime(at)}`),
+      (failure) => {
+        if (client) return `${node} is a client, so it can only be isolated.`
+        return isRegion ? `${node} is a region, so it can only crash or be isolated.` : failure
+      },
+    )
   }
 
   /** Fails with the reason if a changed input adds a fault that is forbidden. */

@@ -46,11 +46,22 @@ interface Current {
   views: { readonly all: readonly CardView[]; readonly timed: readonly CardView[] }
   explanation?: Explanation | undefined
   /** Whether the run is the right side of the card in `explanation`. */
-  isFix?: true
+  isFix?: true | undefined
   isExplaining?: true
   isCompared?: true
   command?: string
 }
+
+type HowToPlay = Pick<FilmScene, "stops" | "after"> & Pick<ViewedRun, "counterexampleTo">
+
+/** The run before one of the user's changes, and the time of that change. It has no film, which would keep a whole trace in memory. */
+interface Earlier extends Pick<Current, "input" | "explanation" | "isFix"> {
+  readonly how: HowToPlay
+  readonly at: number
+}
+
+/** How long a refusal hides the captions of a run that plays on, in milliseconds. */
+const refusalMillis = 4000
 
 export class Playback {
   readonly sent: EmbeddedRun
@@ -60,6 +71,7 @@ export class Playback {
   /** The explanation that the file itself has, if any. */
   readonly #original: Explanation | undefined
   readonly #savedInput: Input
+  #earlier: Earlier[] = []
   shown: ViewedRun
   current: Current
   /** Why the last click did nothing. */
@@ -144,6 +156,7 @@ export class Playback {
     const { input, until, pauses, counterexampleTo } = this.shown
     const stops = pauses ?? until ?? this.#original?.story?.stops ?? []
     const how = { stops, after: until?.at(-1)?.at ?? -1, counterexampleTo }
+    this.#earlier = []
     const current = this.#run(input, how, at, plays, this.#original)
     this.pictures.pane = this.#firstPane
     element("screen").classList.toggle("paired", this.#firstPane === "views" && this.sent.lesson === undefined)
@@ -153,7 +166,7 @@ export class Playback {
   /** Simulates an input, and shows it from the time `at`. */
   #run(
     input: Input,
-    { counterexampleTo, ...how }: Pick<FilmScene, "stops" | "after"> & Pick<ViewedRun, "counterexampleTo">,
+    { counterexampleTo, ...how }: HowToPlay,
     at: number,
     plays: boolean,
     explanation?: Explanation,
@@ -186,7 +199,21 @@ export class Playback {
   change(input: Input, at: number, counterexampleTo?: string): void {
     const { pauses } = this.shown
     const how = { stops: pauses ?? [], after: at, counterexampleTo }
+    if (!deepEqual(input, this.current.input)) this.#remember(at)
     this.#run(input, how, at, pauses === undefined || this.player.isPlaying)
+  }
+
+  #remember(at: number): void {
+    const { input, scene, explanation, isFix } = this.current
+    const how = { stops: scene.stops, after: scene.after, counterexampleTo: scene.film.counterexampleTo }
+    this.#earlier.push({ input, how, at, explanation, isFix })
+  }
+
+  /** Takes back the user's last change, and pauses at its time. */
+  undo(): void {
+    const last = this.#earlier.pop()
+    if (last === undefined) this.reset()
+    else this.#run(last.input, last.how, last.at, false, last.explanation).isFix = last.isFix
   }
 
   /** The invariant that the current input has violated, with this design or an earlier one. Its run with another design is about that. */
@@ -212,6 +239,11 @@ export class Playback {
   refuse(reason: string): void {
     this.refusal = reason
     this.#draw()
+    if (!this.player.isPlaying) return
+    setTimeout(() => {
+      if (this.refusal === reason) this.refusal = undefined
+      this.#draw()
+    }, refusalMillis)
   }
 
   /** The fix of the card, unless it is the run on display. */
@@ -232,6 +264,7 @@ export class Playback {
     // The run plays on to its verdict, unless the scenario has written something to say about its fix.
     const stops = explanation?.story?.written === undefined ? [] : [fix.stop]
     const how = { stops, after: -1, counterexampleTo: this.violated }
+    this.#remember(this.player.at)
     this.#run(fixed, how, this.shown.from, true, explanation).isFix = true
   }
 

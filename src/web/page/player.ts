@@ -9,7 +9,7 @@ const playingBudgetMillis = 6
 const loadingBudgetMillis = 40
 /** Progress is shown once loading has taken this many milliseconds. */
 const progressDelayMillis = 300
-/** A film without stops takes at most this many wall seconds. */
+/** The faults of a film without stops take at most this many wall seconds. */
 const maxSeconds = 20
 
 export const prefersReducedMotion = (): boolean => matchMedia("(prefers-reduced-motion: reduce)").matches
@@ -19,29 +19,27 @@ export interface FilmScene {
   readonly film: Film
   /** The start of the time line. */
   readonly from: number
-  /** Playback pauses at each stop, and ends at the last one. Without stops, it ends at the violation, or else when the faults end. */
+  /** Playback pauses at each stop, and ends at the last one. Without stops, it ends at the violation, or else with the run. */
   readonly stops: readonly CaptionStop[]
   /** A violation up to this time does not end playback, because the user has gone past it. */
   readonly after: number
 }
 
-/** Whether a scene shows that a counterexample is fixed, which takes its whole run. */
-const playsToVerdict = ({ film, stops }: FilmScene): boolean =>
-  stops.length === 0 && film.counterexampleTo !== undefined && film.violation === undefined
+/** The violation at which a scene without stops ends, if there is one. */
+const finalViolationOf = ({ film: { violation }, after }: FilmScene) =>
+  violation !== undefined && violation.at > after ? violation : undefined
 
+/** A verdict without a violation covers the recovery phase, so the scene does too. */
 const endOf = (scene: FilmScene): number => {
   const { film, stops, after } = scene
-  const { violation, input } = film
-  if (playsToVerdict(scene)) return film.now
-  return (
-    stops.at(-1)?.at ?? (violation !== undefined && violation.at > after ? violation.at : Math.max(after, input.calmAt))
-  )
+  const endOfRun = film.result === undefined ? Math.max(film.now, film.input.calmAt) : film.now
+  return stops.at(-1)?.at ?? finalViolationOf(scene)?.at ?? Math.max(after, endOfRun)
 }
 
 /** Whether the end of a scene is known and simulated. */
 const isWhole = (scene: FilmScene): boolean => {
-  const { film, stops, after } = scene
-  const isKnown = stops.length > 0 || film.result !== undefined || (film.violation?.at ?? after) > after
+  const { film, stops } = scene
+  const isKnown = stops.length > 0 || film.result !== undefined || finalViolationOf(scene) !== undefined
   return isKnown && film.has(endOf(scene))
 }
 
@@ -97,7 +95,12 @@ export class FilmPlayer {
   get rate(): number {
     if (this.#scene === undefined) return 1
     const { film, from, stops } = this.#scene
-    if (playsToVerdict(this.#scene)) return Math.max(film.pace, rateToEnd(this.#at, from, film.input.calmAt))
+    if (stops.length === 0 && finalViolationOf(this.#scene) === undefined) {
+      const { calmAt } = film.input
+      // The user has already seen the faults of a counterexample, so they play faster.
+      const rate = rateToEnd(this.#at, film.counterexampleTo === undefined ? calmAt : from, calmAt)
+      return Math.max(film.pace, (calmAt - from) / maxSeconds, rate)
+    }
     const next = stops.find(({ at }) => at > this.#at)
     if (next?.seconds === undefined) return Math.max(film.pace, (this.end - from) / maxSeconds)
     // Stops that are only moments apart do not need seconds.
