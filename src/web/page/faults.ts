@@ -31,7 +31,7 @@ export class FaultEditor {
   readonly #playback: Playback
   readonly #rules: FaultRules
   /** A click on a node while a scene was loading. */
-  #waiting: { readonly tool: string; readonly node: string; readonly scene: FilmScene } | undefined
+  #waiting: { readonly tool: string; readonly node: string; readonly at: number; readonly scene: FilmScene } | undefined
 
   constructor(playback: Playback, rules: FaultRules) {
     this.#playback = playback
@@ -43,6 +43,8 @@ export class FaultEditor {
     const waiting = this.#waiting
     this.#waiting = undefined
     if (waiting?.scene !== this.#playback.current.scene) return false
+    // Playback may have jumped to the end since then.
+    this.#playback.player.seek(waiting.at)
     this.toggle(waiting.tool, waiting.node)
     return true
   }
@@ -51,7 +53,7 @@ export class FaultEditor {
   toggle(tool: string, node: string): void {
     if (!this.#rules.allows.faults) return
     if (this.#playback.player.isChanging) {
-      this.#waiting = { tool, node, scene: this.#playback.current.scene }
+      this.#waiting = { tool, node, at: this.#playback.player.at, scene: this.#playback.current.scene }
       return
     }
     const at = shortestFault * Math.ceil(this.#playback.player.at / shortestFault)
