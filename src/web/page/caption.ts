@@ -4,21 +4,21 @@ import { formatBoardTime, proseWith, type RunBoard } from "#ui/board"
 import type { Headline } from "../diagrams/card.ts"
 import { conclusionHeadline, formatSearchAdvice, formatVerdict, verdictClass } from "../summary.ts"
 import { escapeXml } from "../svg/xml.ts"
-import type { Playback } from "./playback.ts"
+import type { PagePlayback } from "./playback.ts"
 
-export interface Caption {
+interface PageCaption {
   readonly html: string
   /** The sentence with the ids of its nodes, if it is about the run. */
   readonly sentence?: string
 }
 
 /** `lead` is HTML. */
-const caption = (lead: string, text: string, colour = "strong"): Caption => ({
+const caption = (lead: string, text: string, colour = "strong"): PageCaption => ({
   html: `${lead}<span class="${colour}">${escapeXml(text)}</span>`,
 })
 
 /** The headline of a card describes its failing run, so a fixed run has its own. */
-const headlineAt = (playback: Playback): Headline | undefined => {
+const headlineAt = (playback: PagePlayback): Headline | undefined => {
   const { explanation, scene } = playback.current
   const { counterexampleTo, violation, result } = scene.film
   const { isOver } = playback.displayed
@@ -30,16 +30,16 @@ const headlineAt = (playback: Playback): Headline | undefined => {
 }
 
 /** The headline that replaces the question, with the board's names for nodes. */
-export const outcomeOf = (playback: Playback, { names }: RunBoard): Headline | undefined => {
+export const outcomeOf = (playback: PagePlayback, { names }: RunBoard): Headline | undefined => {
   const headline = headlineAt(playback)
   return headline && { ...headline, title: proseWith(names, headline.title), answer: proseWith(names, headline.answer) }
 }
 
 /** The sentence of the last stop until the board has a newer one, and the verdict at the end of a run without stops. */
-export const captionOf = (playback: Playback, board: RunBoard, allowsFaults: boolean): Caption => {
+export const captionOf = (playback: PagePlayback, board: RunBoard, allowsFaults: boolean): PageCaption => {
   const { captions, health, names } = board
   /** A sentence about the run uses the board's names for nodes and operations. */
-  const narrate = (lead: string, sentence: string, colour?: string): Caption => ({
+  const narrate = (lead: string, sentence: string, colour?: string): PageCaption => ({
     ...caption(lead, proseWith(names, board.withNames(sentence)), colour),
     sentence,
   })

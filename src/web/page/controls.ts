@@ -6,7 +6,7 @@ import { whyTooLate } from "#ui/film"
 import { formatReplay } from "../summary.ts"
 import { escapeXml } from "../svg/xml.ts"
 import { element, elementOf, render } from "./dom.ts"
-import type { Playback } from "./playback.ts"
+import type { PagePlayback } from "./playback.ts"
 
 /** What the user may change. */
 export interface Allowed {
@@ -16,7 +16,7 @@ export interface Allowed {
 
 /** The button beside the caption, which offers the natural next thing to do. A lesson has its own buttons. */
 export const actionOf = (
-  playback: Playback,
+  playback: PagePlayback,
   allows: Allowed,
 ): readonly [act: "crash" | "play" | "fix" | "reset", label: string] | undefined => {
   const { input, scene } = playback.current
@@ -31,7 +31,7 @@ export const actionOf = (
   return isPlaying ? undefined : ["play", at === scene.from ? "Start" : "Continue"]
 }
 
-export const drawControls = (playback: Playback, allows: Allowed): void => {
+export const drawControls = (playback: PagePlayback, allows: Allowed): void => {
   const { at, end, rate, isPlaying, isAtEnd } = playback.player
   const { film, from, stops } = playback.current.scene
   const slider = Object.assign(elementOf(HTMLInputElement, "at"), { min: from, max: end, value: at })

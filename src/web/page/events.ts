@@ -6,7 +6,7 @@ import { element, elementOf, onButton, render } from "./dom.ts"
 import type { FaultEditor } from "./faults.ts"
 import type { Pane } from "./layout.ts"
 import { renderDesigns } from "./menus.ts"
-import type { Playback } from "./playback.ts"
+import type { PagePlayback } from "./playback.ts"
 
 interface Page {
   readonly allows: Allowed
@@ -14,7 +14,7 @@ interface Page {
   readonly save: () => void
 }
 
-export const listen = (page: Page, playback: Playback, faults: FaultEditor): void => {
+export const listen = (page: Page, playback: PagePlayback, faults: FaultEditor): void => {
   const shortcuts: Readonly<Record<string, () => void>> = {
     " ": () => playback.setPlaying(!playback.player.isPlaying),
     ArrowLeft: () => playback.step(-1),

@@ -10,7 +10,7 @@ import { healableIn, healedByRestart, isDown, leadMicros, scriptedFaultNotice, w
 import type { Allowed } from "./controls.ts"
 import { element } from "./dom.ts"
 import { tools } from "./menus.ts"
-import { type Playback, shortestFault } from "./playback.ts"
+import { type PagePlayback, shortestFault } from "./playback.ts"
 import type { FilmScene } from "./player.ts"
 
 /** A lesson changes these rules with each step. */
@@ -28,12 +28,12 @@ const withEnded = (input: Input, ended: readonly Fault[], at: number): Input => 
 })
 
 export class FaultEditor {
-  readonly #playback: Playback
+  readonly #playback: PagePlayback
   readonly #rules: FaultRules
   /** A click on a node while a scene was loading. */
   #waiting: { readonly tool: string; readonly node: string; readonly at: number; readonly scene: FilmScene } | undefined
 
-  constructor(playback: Playback, rules: FaultRules) {
+  constructor(playback: PagePlayback, rules: FaultRules) {
     this.#playback = playback
     this.#rules = rules
   }

@@ -63,7 +63,7 @@ interface Earlier extends Pick<Current, "input" | "explanation" | "isFix"> {
 /** How long a refusal hides the captions of a run that plays on, in milliseconds. */
 const refusalMillis = 4000
 
-export class Playback {
+export class PagePlayback {
   readonly sent: EmbeddedRun
   readonly player: FilmPlayer
   readonly pictures = new Pictures()

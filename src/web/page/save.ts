@@ -2,9 +2,9 @@
 /** Saves a copy of the page with the user's changes. The copy includes the simulator, so it works alone. */
 
 import { compactInput, type EmbeddedRun, savedResultOf, toScriptJson } from "./embedded-run.ts"
-import type { Playback } from "./playback.ts"
+import type { PagePlayback } from "./playback.ts"
 
-const renderCopy = (playback: Playback, question: string): string => {
+const renderCopy = (playback: PagePlayback, question: string): string => {
   const copy = document.documentElement.cloneNode(true) as HTMLElement
   const { scenario, about } = playback.shown
   const { input, scene, explanation } = playback.current
@@ -30,7 +30,7 @@ const renderCopy = (playback: Playback, question: string): string => {
 }
 
 /** `question` is the headline that the copy opens with, as HTML. */
-export const savePage = (playback: Playback, question: string): void => {
+export const savePage = (playback: PagePlayback, question: string): void => {
   const link = document.createElement("a")
   link.href = URL.createObjectURL(new Blob([renderCopy(playback, question)], { type: "text/html" }))
   link.download = `${playback.shown.scenario.name.replaceAll("/", "-")}.html`
