@@ -4,18 +4,18 @@ import type { Counterexamples } from "#simulator/kit"
 export const counterexamples: Counterexamples = {
   "method=dump": {
     "latest-backup-is-restorable":
-      "sg1.i1ZyBIGwfO_C-GwFlNwGTlS6SYnJ2aUFupnFukWpoKCCZj6IMDzwDE0MixVMTIuVdJTAKDoWzCgoysxNLKpUKC5JzEtJqlRILErOyCxLVShOzkhNKc1JLQJFeUoiOPZA7s1NLcnIB6XglNLcAqXaWAAT7-e",
+      "sg1.i1ZyBIFwM7Mgf08FlNwGTlS6SYnJ2aUFupnFukWpoKCCZj6IMDzwDE0MixVMTIuVdJTAKDoWzCgoysxNLKpUKC5JzEtJqlRILErOyCxLVShOzkhNKc1JLQJFeUoiOPZA7s1NLcnIB6XglNLcAqXaWAAvFgp",
   },
   "overlap=start": {
     "latest-backup-is-restorable":
-      "sg1.VZO7DsIwDEV_JfJMpBJCeUwMbAysSIjBTVOlom0qJykqX4_cVkhdPNiLfXzuEz6P610leevIi1XaJqlkgeadelkHSZZRLeGb2394W61OOhM657rPMtiA3-Xue2B8K1KRsAuVJeA1ODRIxtWDvSh91GxHT3WLNIoQsSuLUSxzEYyzZWossSbOJ5o1KXH6PV_rB0sN9nCGEJHi7Hil1GAMvH4Km7_",
+      "sg1.VZM9D4JADIb_yqWzJMd5Ijo5OJq4mhiHchw5PgTSOzD4602BmLB0aJf26fM-4fO43lV1i6tUik3aZqmiDE099FHpI7KMag3f0v7Di7U6aSl0wvUgJeyg2yfue2R8G1KBsPWFJeA1ODRIxpWjvSidarajp_KNNAkfsM2zSaxz4Y2z-dBYYk1cN9CiSY7z7_nabrTUYA9n8AEpLI4XSo3GwOsH6mNp",
   },
   "target=byte": {
     "restores-match-transfers":
-      "sg1.VZNPC8IwDMW_SsnVDRp0sHnSizAQxYMnEem6bJ1TN9JO2LeX1j_MSw455CW_vHeC-nrZHHamPeZaTNPG5MmQje_KaRM7Vg9bEVuIoFC6HfofOcQkkVJg5usiTQVmC0wDPaoK3m_zm6foEU6ZfSfC35lBFCIw3cB2XXewxNRvHELYc3NXPK5QyhnOM5lABJ-esE49ymIUirVpniSsNlQON2JvqzAtfKBUwSte0ymuycESitHROxEV9l09wPkFyZUQ",
+      "sg1.VZNPC8IwDMW_SsnVCQ062DzpRRAF8SwibZe10-lG2gn79tL6B73kkENe8st7R7CX8_qw3e8MGvGbNqZIhvz0poJx08Dq7mtiDxloZa5D_yWHmOdSCixjnReFwHKORaJHteb9btNGihHhL7PPRPg7M4lCBq4b2K9sBwss4sYphD03N8XjEqWc4KyUOWTw7gkf1L3So1BsXPMg4Y2jamiJo63StPSBSiWvRM2g2FKABegx0CsRNfadHeD0BArbOy",
   },
   "verify=none": {
     "losses-stay-within-the-rpo":
-      "sg1.VVO9CoNADH6V49Z64M8gdtIH6Ohi6RA1ckfbU5LTckPfvaSVghkyBL6EfD9X3Uh1l66tGnVI28yMbDhANC8XrPMmWDS0CCU9DPd1-XNXlVmaqrKQnrNOdBCdjxQFAs8Tkpb7khagwboN6yLl5JuzhdwTKNZlzqdMtuwDxQH82Ee1IxQPFsf1gSSOsfNKP_VHEBsU8viG5Kaoz9rPHvX79gEg-OT",
+      "sg1.VVPNCsIwDH6V0qsr7Ocw9DQPvoMiHrI1o0XtStJNevDdJTqE5ZBD4EvI93PVRyl7TvXpojZpm5iRDSfI5uWT88Ekh4aiUNLDcJ_jn7t9W5WlahvpNetCJ9F5S1EiCDwiabkvaQEanF-wa0ouvjmL5J9AuWtr3lWyZR0oThBsn9WKUDw4tPMDSRzjppl-6lsQGzTy-ILkx6wPOkwB9fv2AQcs6i",
   },
 }
