@@ -172,7 +172,7 @@ export const resumesRun = ({ questions }: Lesson, question: Question): boolean =
   questions.slice(0, questions.indexOf(question)).some(({ on = {} }) => deepEqual(on, question.on ?? {}))
 
 /** The run of a challenge with the changes of its control. */
-export const controlOf = ({ on, control }: Challenge): RunSpec => ({
+const controlOf = ({ on, control }: Challenge): RunSpec => ({
   ...on,
   ...control,
   design: { ...on.design, ...control.design },
