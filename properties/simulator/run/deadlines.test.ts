@@ -14,7 +14,7 @@ describe("leadsTo, in a system that always has a job under way", () => {
   const verdictOf = ({ stuck = -1, retried = -1, options = {} }) => {
     const job = Effect.fnUntraced(function* (id: number) {
       yield* record(Begun, { id })
-      if (id === retried) yield* Effect.forever(Effect.delay(record(Begun, { id }), 250))
+      if (id === retried) return yield* Effect.forever(Effect.delay(record(Begun, { id }), 250))
       yield* Effect.sleep(250)
       if (id !== stuck) yield* record(Ended, { id })
     })
