@@ -8,7 +8,7 @@ import { fileURLToPath } from "node:url"
 import { promisify } from "node:util"
 import type { Design } from "#simulator/kit"
 
-export interface Edit {
+interface Edit {
   /** The edited file, relative to `src`. */
   readonly file: string
   /** Text that occurs exactly once in the file. */

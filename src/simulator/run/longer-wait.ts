@@ -17,7 +17,7 @@ import { findByName } from "./scenario/scenario.ts"
 import { defaultStormOptions } from "./scenario/storm-arbitrary.ts"
 
 /** How long a service may take to recover after the faults, in simulated minutes. */
-export const longerWaitMinutes = 15
+const longerWaitMinutes = 15
 const minute = 60_000_000
 
 const eventsPerStep = 1000

@@ -1,7 +1,6 @@
 /** Checks what a user's board draws, so that a mistake is one line that names its place, and not an error in the layout. */
 
-import { callSiteIn } from "#simulator/kernel"
-import { DefinitionError, Is } from "#simulator/world"
+import { callSiteIn, DefinitionError, Is } from "#simulator/world"
 import type { BoardSpec } from "./board-model.ts"
 
 /** An object whose listed fields have their shapes. It may have others, because a board often spreads its state into a cell. */
