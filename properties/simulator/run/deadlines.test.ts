@@ -11,11 +11,11 @@ const idsOf = (fact: typeof Begun | typeof Ended) => facts(fact).map(({ id }) =>
 
 describe("leadsTo, in a system that always has a job under way", () => {
   /** A job begins every 100 ms and takes 250 ms. The faults stop after 1 s. */
-  const verdictOf = ({ stuck = -1, retried = -1, options = {} }) => {
+  const verdictOf = ({ stuck = -1, retried = -1, options = {}, millis = 250, until = 27_000_000 }) => {
     const job = Effect.fnUntraced(function* (id: number) {
       yield* record(Begun, { id })
       if (id === retried) return yield* Effect.forever(Effect.delay(record(Begun, { id }), 250))
-      yield* Effect.sleep(250)
+      yield* Effect.sleep(millis)
       if (id !== stuck) yield* record(Ended, { id })
     })
     const worker = Effect.gen(function* () {
@@ -25,7 +25,7 @@ describe("leadsTo, in a system that always has a job under way", () => {
     const scenario = scenarioOf(
       defineSystem({ name: "pipeline", description: "Jobs overlap.", nodes: { worker }, invariants: { ends } }),
     )
-    return run(scenario, { ...scenario.script(1), faults: [], calmAt: 1_000_000, until: 27_000_000 }).verdict
+    return run(scenario, { ...scenario.script(1), faults: [], calmAt: 1_000_000, until }).verdict
   }
 
   it.each([
@@ -33,6 +33,8 @@ describe("leadsTo, in a system that always has a job under way", () => {
     ["no job is stuck, and the user has set a deadline", { options: { recoversWithin: "2 seconds" } }, "holds"],
     ["a job from the time of the faults is stuck", { stuck: 1 }, "violated"],
     ["a job from 10 s after the faults is stuck", { stuck: 110 }, "violated"],
+    ["a job is stuck for the last 40 s of a long run", { stuck: 600, until: 100_000_000 }, "violated"],
+    ["every job of a long run takes 40 s", { millis: 40_000, until: 100_000_000 }, "holds"],
     ["a job keeps beginning again", { retried: 20 }, "violated"],
     ["a job takes longer than the user's deadline", { options: { recoversWithin: "200 millis" } }, "violated"],
   ])("if %s, with %o: %s", (_, pipeline, verdict) => {
