@@ -176,4 +176,32 @@ describe("a gap in background work", () => {
     expect(await resultOfJobs([fallback, bug])).toEqual(violated)
     expect(await resultOfJobs([() => {}, bug], fallback)).toEqual(violated)
   })
+
+  /** The worker calls `start` at each start, and its restart interrupts the only job. */
+  const verdictAfterRestart = async (start: () => void) => {
+    const system = defineNodeSystem({
+      name: "test",
+      description: "A test.",
+      nodes: {
+        worker: async ({ record, bootstrap }) => {
+          start()
+          setInterval(() => {}, 1000)
+          await sleep(100)
+          if (bootstrap) record("begun", 1)
+        },
+      },
+      invariants: ({ facts }) => ({
+        ends: leadsTo("Jobs end.", facts("begun").map(Number), facts("ended").map(Number)),
+      }),
+    })
+    const faults = [{ kind: "kill", target: "worker", at: 500, for: 100 }] as const
+    const script = { calls: [], faults, calmAt: 1000, until: 5000 }
+    const scenario = defineScenario({ system, name: "test/restart", script })
+    return (await outsidePromises(() => run(scenario, scenario.script(1)))).verdict
+  }
+
+  it("does not hide a lost job if the worker meets it only once at each start", async () => {
+    expect(await verdictAfterRestart(fallback)).toBe("violated")
+    expect(await verdictAfterRestart(() => void setInterval(fallback, 50))).toBe("unknown")
+  })
 })

@@ -5,6 +5,7 @@
  * A gap is harmless if the program has a fallback. The proof is a call that has met the same gap, and has succeeded.
  *
  * Background work has no call that shows whether it has met a gap. A gap is its suspect only if none of that work has ever completed.
+ * A restart does not make a suspect of a gap that a program meets once at every start.
  */
 import { type Entry, type Gap, type GapEncounter, Kind } from "#simulator/kernel"
 import type { World } from "#simulator/world"
@@ -41,12 +42,14 @@ const isOnWayOf = (encounter: GapEncounter, call: Call): boolean =>
 export class CallGaps {
   readonly #sandbox: World["simulation"]["sandbox"]
   readonly #calls = new Map<string, Call>()
+  readonly #boots: Pick<Entry, "node" | "index">[] = []
 
   constructor({ simulation }: World) {
     this.#sandbox = simulation.sandbox
   }
 
-  see({ kind, index, value }: Entry): void {
+  see({ kind, node, index, value }: Entry): void {
+    if (kind === Kind.boot) this.#boots.push({ node, index })
     if (kind === Kind.call)
       this.#calls.set(value.id, { id: value.id, start: index, end: Number.POSITIVE_INFINITY, isOk: false })
     if (kind !== Kind.return) return
@@ -62,9 +65,20 @@ export class CallGaps {
     const isRelevant = ({ id, start, end }: Call) => isFinal || id === operation || cited.has(start) || cited.has(end)
     const failed = [...this.#calls.values()].filter((call) => isRelevant(call) && !this.#hasSucceeded(call))
     const harmless = new Set(encounters.filter((each) => this.#hasFallback(each)).map(({ gap }) => keyOf(gap)))
+    const begun = Math.min(...cited)
     const isSuspect = (each: GapEncounter) =>
-      failed.some((call) => isOnWayOf(each, call)) || (hasNeverWorked && each.entry > Math.min(...cited))
+      failed.some((call) => isOnWayOf(each, call)) ||
+      (hasNeverWorked && each.entry > begun && !this.#repeatsStart(each, begun))
     return encounters.find((each) => each.entry <= entry + 1 && !harmless.has(keyOf(each.gap)) && isSuspect(each))?.gap
+  }
+
+  /** Whether a node has met a gap before the entry `begun`, and now meets it for the first time since a restart. */
+  #repeatsStart({ gap, node, entry }: GapEncounter, begun: number): boolean {
+    const earlier = this.#sandbox.encounters.filter(
+      (each) => each.node === node && each.entry < entry && keyOf(each.gap) === keyOf(gap),
+    )
+    const boot = this.#boots.findLast((each) => each.node === node && each.index < entry)?.index ?? -1
+    return earlier.some((each) => each.entry <= begun) && earlier.every((each) => each.entry <= boot)
   }
 
   /** A client may return a response with the status 500, instead of throwing. */
