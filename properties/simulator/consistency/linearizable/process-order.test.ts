@@ -28,3 +28,30 @@ describe.each([
     })
   })
 })
+
+it("decides the history of a queue whose clock is so coarse that most times are equal", () => {
+  // A fixed sequence of pseudo-random numbers, from 0 to 1.
+  let state = 5
+  const random = () => {
+    state = (state * 48_271) % 2_147_483_647
+    return state / 2_147_483_647
+  }
+  const clocks = [0, 0, 0, 0]
+  const calls = Array.from({ length: 100 }, (_, nth) => {
+    const from = clocks[nth % 4] as number
+    const at = from + 3 * random()
+    clocks[nth % 4] = at + 3 * random()
+    const [calledAt, returnedAt] = [Math.floor(from / 20), Math.floor((clocks[nth % 4] as number) / 20)]
+    return { at, id: `o${nth}`, process: `c${nth % 4}`, calledAt, returnedAt }
+  })
+  const queue: number[] = []
+  const history = calls
+    .toSorted((a, b) => a.at - b.at)
+    .map(({ at: _, ...call }, value) => {
+      if (random() < 0.5)
+        return { ...call, input: { _tag: "dequeue" }, outcome: Model.ok(queue.shift() ?? Model.empty) }
+      queue.push(value)
+      return { ...call, input: { _tag: "enqueue", value }, outcome: Model.ok(null) }
+    })
+  expect(checkLinearizable(Model.queue() as AnyModel, history).verdict).toBe("holds")
+})

@@ -54,7 +54,7 @@ const maxAttempts = 2000
 
 /**
  * Adds the order of each process to a search that compares only times. Whenever the search swaps two operations of a process, their tie
- * is broken, and the search is repeated.
+ * is broken, and the search is repeated. If too many ties make that fail, it returns undefined, and the general search decides.
  */
 export const inProcessOrder = (
   history: History,
@@ -72,7 +72,7 @@ export const inProcessOrder = (
     const copies = refined(history, predecessors, ties)
     if (copies.some(({ calledAt, returnedAt }) => calledAt > returnedAt)) continue
     result = search(copies)
-    if (result === undefined || result.verdict === "unknown" || attempts > maxAttempts) return { verdict: "unknown" }
+    if (result === undefined || result.verdict === "unknown" || attempts > maxAttempts) return undefined
     const originals = new Map(copies.map((copy, nth) => [copy, history[nth] as HistoryEntry]))
     if (result.verdict === "violated") {
       const original = originals.get(result.stuck) as HistoryEntry
