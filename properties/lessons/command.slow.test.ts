@@ -107,7 +107,7 @@ describe("a talk", () => {
   it.each([
     [["9 predict", "8 wach"], "line 2: 'wach' is not a lesson step; choose from predict, watch"],
     [["run replication/promse"], "line 1: unknown scenario 'replication/promse'; did you mean"],
-    [["run replication/lost-write --desing ack=quorum"], "'--desing' must be --faults or --design"],
+    [["run replication/lost-write --desing ack=quorum"], "line 1: unknown flag '--desing'; did you mean --design"],
     [["section | Is it safe?"], "line 1: the section has no text"],
     [["# nothing"], "the talk is empty"],
   ])("rejects %j with a one-line error", async (lines, message) => {

@@ -3,7 +3,8 @@ import * as Result from "effect/Result"
 import { describe, expect, it } from "vitest"
 import { LessonRunner, lessons } from "#lessons"
 import { folderOf, scenarios } from "#systems"
-import { parseTalk, tenMinutes } from "../../src/cli/lesson/talk-file.ts"
+import { parseTalk } from "../../src/cli/talk/talk-file.ts"
+import { tenMinutes } from "../../src/cli/talk/ten-minutes.ts"
 import { Presenter, rehearseTalk } from "../../src/ui/lesson/talk-controller.ts"
 import { talkFrameOf } from "../tools/headless.ts"
 
@@ -66,7 +67,7 @@ describe.each([
 
 it("the built-in talk starts on the cluster and its invariant, has a section on each of 5 systems and a slow region, and ends with a search", () => {
   const outline = parse(tenMinutes).map((beat) => (beat._tag === "step" ? folderOf(beat.lesson.scenario) : beat._tag))
-  expect(outline.filter((each, nth) => each !== outline[nth - 1])).toEqual([
+  expect(outline.filter((each) => each !== "code").filter((each, nth, all) => each !== all[nth - 1])).toEqual([
     "title",
     ...["run", "run", "replication", "ring", "queue", "projection", "geodns", "run", "search"].flatMap((system) => [
       "section",

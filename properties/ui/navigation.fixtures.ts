@@ -2,7 +2,8 @@
 import * as Result from "effect/Result"
 import { type Lesson, type LessonProgress, LessonRunner, lessons, noProgress } from "#lessons"
 import { scenarios } from "#systems"
-import { parseTalk, tenMinutes } from "../../src/cli/lesson/talk-file.ts"
+import { parseTalk } from "../../src/cli/talk/talk-file.ts"
+import { tenMinutes } from "../../src/cli/talk/ten-minutes.ts"
 import type { NavigatorOptions } from "../../src/ui/navigator.ts"
 
 const runner = new LessonRunner(scenarios)

@@ -21,7 +21,7 @@ import {
 import { type Fault, type FaultKind, faultKinds, faultShape, Kind } from "#simulator/world"
 import { scenarios } from "#systems"
 import { oneNode } from "../../../demos/register.ts"
-import { parseTalk } from "../../../src/cli/lesson/talk-file.ts"
+import { parseTalk } from "../../../src/cli/talk/talk-file.ts"
 import * as library from "../../../src/index.ts"
 import { isViolatedOnlyAtEnd } from "../../../src/ui/session/opening.ts"
 import { Session } from "../../../src/ui/session/session.ts"

@@ -6,12 +6,11 @@ import * as Command from "effect/cli/Command"
 import * as Effect from "effect/Effect"
 import * as Result from "effect/Result"
 import { formatDesign, formatOverview, type ListingLine, type ListingStyle, loadSource, textOf } from "#lessons/explain"
-import type { System } from "#simulator/kit"
-import { commandLine, formatUnknownName, launcher, quote } from "#simulator/text"
+import { launcher } from "#simulator/text"
 import { systems } from "#systems"
 import { knownListing } from "../load/catalogue.ts"
 import { printLines, Styled, wantsColour } from "../output/console.ts"
-import { accept, find } from "../usage.ts"
+import { accept, find, parseDesignValue } from "../usage.ts"
 import { root } from "./root.ts"
 
 /** The terminal's own 16 colours, which suit both dark and light themes. */
@@ -29,24 +28,6 @@ const colours: Readonly<Record<ListingStyle, Parameters<typeof styleText>[0]>> =
 const paint = (line: ListingLine): Styled =>
   new Styled(line.map(([style, text]) => styleText(colours[style], text, { validateStream: false })).join(""))
 
-/** Parses `CHOICE=VALUE`. */
-const parseValue = ({ name, designs }: System, text: string): Result.Result<readonly [string, string], string> => {
-  const [first] = Object.entries(designs)
-  if (first === undefined)
-    return Result.fail(`${name} has no designs; for its overview, run ${commandLine(["explain", name])}`)
-  const [, choice = "", value] = /^([^=]+)=(.+)$/s.exec(text) ?? []
-  if (value === undefined)
-    return Result.fail(
-      `the design ${quote(text)} must be CHOICE=VALUE, such as ${first[0]}=${Object.keys(first[1].values).at(-1)}`,
-    )
-  if (!Object.hasOwn(designs, choice))
-    return Result.fail(formatUnknownName(choice, Object.keys(designs), "design choice"))
-  const values = Object.keys(designs[choice]?.values ?? {})
-  return values.includes(value)
-    ? Result.succeed([choice, value])
-    : Result.fail(formatUnknownName(value, values, `value of ${choice}`))
-}
-
 /** The width in columns: at least the minimum, and the default if the output is not a terminal. */
 const [minWidth, defaultWidth] = [40, 128]
 
@@ -63,7 +44,7 @@ export const explain = Command.make(
     const { load } = yield* root
     const { scenarios, systems: known } = yield* knownListing(load)
     const system = yield* accept(find("system", name, known))
-    const values = yield* accept(Result.all(designs.map((text) => parseValue(system, text))))
+    const values = yield* accept(Result.all(designs.map((text) => parseDesignValue(system, text))))
     const isBuiltIn = systems.includes(system)
     const source = isBuiltIn ? yield* Effect.promise(() => loadSource(system.name)) : undefined
     const subject = { system, scenarios, source, load: isBuiltIn ? [] : load }

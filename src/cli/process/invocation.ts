@@ -17,11 +17,11 @@ import * as GlobalFlag from "effect/cli/GlobalFlag"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import { formatModuleState } from "#search"
-import { DefinitionError } from "#simulator/kit"
+import { assert, DefinitionError } from "#simulator/kit"
 import { type RunResult, versions } from "#simulator/run"
 import { escapingConsole, setAscii, wrappingConsole } from "../output/console.ts"
 import { exitCodeOf, internalErrorCode } from "../output/json.ts"
-import { formatCliError, joinNegatives, note, printError, type UsageError } from "../usage.ts"
+import { formatCliError, joinNegatives, note, printError, refuse, type UsageError } from "../usage.ts"
 
 class ExitStatus extends Context.Service<ExitStatus, { code: number }>()("snowglobe/Status") {}
 
@@ -77,6 +77,27 @@ const settings = (terminal: Console.Console, commands: readonly string[]) =>
     CliOutput.layerPresenter(presenter(terminal, commands)),
     CliConfig.layer({ builtIns: [GlobalFlag.Help, GlobalFlag.Version, GlobalFlag.Completions] }),
   )
+
+/** Parses arguments with flags of the commands, for a line of a file that stands for a command. */
+export const parseFlags = Effect.fnUntraced(function* <const Config extends Command.Command.Config>(
+  config: Config,
+  args: readonly string[],
+) {
+  const parsed: Command.Command.Config.Infer<Config>[] = []
+  const command = Command.make("line", config, (typed) => Effect.sync(() => void parsed.push(typed)))
+  const silently = Layer.mergeAll(
+    nodeServices,
+    CliOutput.layerPresenter({ present: () => Effect.void }),
+    CliConfig.layer({ builtIns: [] }),
+  )
+  yield* Command.runWith(command, { version: versions.snowglobe })(joinNegatives(args)).pipe(
+    Effect.catch((error) => refuse(formatCliError((error._tag === "ShowHelp" && error.errors[0]) || error, []))),
+    Effect.provide(silently),
+  )
+  const [typed] = parsed
+  assert(typed !== undefined, "a command without an error has called its handler")
+  return typed
+})
 
 /** Returns a function that runs `command` with the given arguments and succeeds with the exit code. */
 export const invocationOf = <Name extends string, Input, Shared>(

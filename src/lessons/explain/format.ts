@@ -93,8 +93,8 @@ export const formatOverview = ({ system, source, load }: ExplainedSystem, width:
 }
 
 /** The code of a design value. For a default that has no code of its own, it is the methods that the other values override. */
-const formatCode = (
-  { system, source }: ExplainedSystem,
+export const formatCode = (
+  { system, source }: Pick<ExplainedSystem, "system" | "source">,
   choice: string,
   value: string,
   width: number,

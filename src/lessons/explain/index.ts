@@ -2,8 +2,8 @@
 import type { SystemSource } from "./extract.ts"
 
 export { exampleOf } from "./example.ts"
-export { type ExplainedSystem, formatDesign, formatOverview } from "./format.ts"
-export { type ListingLine, type ListingStyle, textOf } from "./listing.ts"
+export { type ExplainedSystem, formatCode, formatDesign, formatOverview } from "./format.ts"
+export { fileListing, type ListingLine, type ListingStyle, textOf } from "./listing.ts"
 
 /** The overview and the design sources of a built-in system. They are loaded on demand, because most commands do not need them. */
 export const loadSource = async (system: string): Promise<SystemSource> =>

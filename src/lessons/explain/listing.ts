@@ -126,3 +126,12 @@ export const variantListing = (source: DesignSource, width: number): readonly Li
     ...listings("THE VARIANT", [source], width, "+"),
   ]
 }
+
+/** Lines of any file, without their common indentation. Only JavaScript, TypeScript and JSON are highlighted. */
+export const fileListing = ({ file, line, lines }: Excerpt, width: number): readonly ListingLine[] => {
+  const spaced = lines.map((each) => each.replaceAll("\t", "  ").trimEnd())
+  const indent = Math.min(...spaced.filter((each) => each !== "").map((each) => each.search(/\S/)))
+  const listing = numbered({ file, line, lines: spaced.map((each) => each.slice(indent)) }, width, () => " ").flat()
+  if (/\.([cm]?[jt]sx?|json)$/i.test(file)) return listing
+  return listing.map((row) => row.map(([style, text]) => [style === "faint" ? style : "plain", text]))
+}

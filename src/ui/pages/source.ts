@@ -4,6 +4,7 @@ import { parseDesign } from "#simulator/kit"
 import type { Card, Scenario } from "#simulator/run"
 import { systems } from "#systems"
 import type { DetailPage } from "../controls/overlays.ts"
+import type { PageLine } from "../scene.ts"
 import type { ColourRole } from "../terminal/theme.ts"
 
 const looks: Readonly<Record<ListingStyle, ColourRole>> = {
@@ -16,6 +17,8 @@ const looks: Readonly<Record<ListingStyle, ColourRole>> = {
   added: "ok",
   removed: "bad",
 }
+
+export const pageLineOf = (line: ListingLine): PageLine => line.map(([style, text]) => ({ text, look: looks[style] }))
 
 /** Returns the values of a card that differ from the default design, because only those have code of their own. */
 const variantsOf = ({ system }: Scenario, { problem, fix }: Card) =>
@@ -47,7 +50,7 @@ export const sourcePage = async (
   const code = Math.max(0, lines.findIndex(has("keyword")))
   return {
     title: "source",
-    lines: lines.map((line) => line.map(([style, text]) => ({ text, look: looks[style] }))),
+    lines: lines.map(pageLineOf),
     scroll: Math.max(0, lines.slice(0, code).findLastIndex(has("heading"))),
   }
 }

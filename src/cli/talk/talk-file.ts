@@ -1,0 +1,122 @@
+/**
+ * The parser of talk files. Each line is one slide, called a beat, and its first word says which kind. Only a bullet belongs to the
+ * slide before it. The text after a space and `#` is a speaker note.
+ */
+
+import * as Result from "effect/Result"
+import { type Lesson, type LessonStep, lessonSteps } from "#lessons"
+import type { Scenario } from "#simulator/run"
+import { plural, quote } from "#simulator/text"
+import type { SlideContent, TalkStep } from "#ui"
+import { findLesson } from "../lesson/answers.ts"
+import { parseCode, parseExplain } from "./code-slides.ts"
+import { parseReplay, parseRun, parseShake } from "./command-slides.ts"
+
+/** What the lines of a talk can name. */
+interface TalkContext {
+  readonly lessons: readonly Lesson[]
+  readonly scenarios: readonly Scenario[]
+  /** The folder of the talk file, from which its paths count. */
+  readonly folder: string
+}
+
+type Parsed = Result.Result<SlideContent, string>
+
+/** Parses `TEXT` or `TEXT | SUBTITLE`. */
+const parseHeading = (_tag: "title" | "section", text: string): Parsed => {
+  const [title = "", ...rest] = text.split("|")
+  return title.trim() === ""
+    ? Result.fail(`the ${_tag} has no text; write, for example, \`${_tag} Queues | Does each job run once?\``)
+    : Result.succeed({ _tag, title: title.trim(), subtitle: rest.join("|").trim() })
+}
+
+const parseList = (title: string): Parsed =>
+  title === ""
+    ? Result.fail("the slide has no title; write, for example, `slide Why quorums?`")
+    : Result.succeed({ _tag: "list", title, bullets: [] })
+
+/** The parser for the rest of a line, by its first word. */
+const parsers = new Map<string, (text: string, context: TalkContext) => Parsed>([
+  ["title", (text) => parseHeading("title", text)],
+  ["section", (text) => parseHeading("section", text)],
+  ["slide", parseList],
+  ["code", (text, { folder }) => parseCode(text, folder)],
+  ["explain", (text, { scenarios }) => parseExplain(text, scenarios)],
+  ["run", (text, { scenarios }) => parseRun(text, scenarios)],
+  ["shake", (text, { scenarios }) => parseShake(text, scenarios)],
+  ["replay", (text, { scenarios, folder }) => parseReplay(text, scenarios, folder)],
+])
+
+const stepOf = (word: string): LessonStep | undefined =>
+  lessonSteps.find((step) => step === word || step.split(" ")[0] === word)
+
+/** The step and the index of the question in a text such as `predict 2`. */
+const stepAndQuestionOf = (text: string): readonly [step: LessonStep | undefined, question: number] => {
+  const [, named = text, nth = "1"] = /^(predict|watch) (\d+)$/i.exec(text) ?? []
+  return [stepOf(named.toLowerCase()), Number(nth) - 1]
+}
+
+const parseStep = (name: string, text: string, lessons: readonly Lesson[]): Parsed =>
+  Result.gen(function* () {
+    const lesson = yield* findLesson(lessons, name)
+    const [step, question] = stepAndQuestionOf(text)
+    if (step === undefined)
+      return yield* Result.fail(`${quote(text)} is not a lesson step; choose from ${lessonSteps.join(", ")}`)
+    if (lesson.questions[question] === undefined)
+      return yield* Result.fail(
+        `${lesson.name} has ${plural(lesson.questions.length, "question")}, and no question ${question + 1}`,
+      )
+    return { _tag: "step", lesson, number: lessons.indexOf(lesson) + 1, step, question } as const
+  })
+
+const parseContent = (line: string, context: TalkContext): Parsed => {
+  const [first = "", ...words] = line.split(/\s+/)
+  const text = words.join(" ")
+  // A teacher's lesson may have a name such as `replay`.
+  const isStep = context.lessons.some(({ name }) => name === first) && stepAndQuestionOf(text)[0] !== undefined
+  const parse = isStep ? undefined : parsers.get(first.toLowerCase())
+  return parse?.(line.slice(first.length).trim(), context) ?? parseStep(first, text, context.lessons)
+}
+
+/** A step of a lesson has that lesson's note, unless the talk has its own. */
+const parseBeat = (line: string, note: string, context: TalkContext): Result.Result<TalkStep, string> =>
+  Result.map(parseContent(line, context), (content) => {
+    const ofLesson = content._tag === "step" ? content.lesson.notes?.[lessonSteps.indexOf(content.step)] : undefined
+    return { ...content, line, note: note || (ofLesson ?? "") }
+  })
+
+const withBullet = (beat: TalkStep | undefined, bullet: string, note: string): Result.Result<TalkStep, string> =>
+  beat?._tag === "list"
+    ? Result.succeed({ ...beat, bullets: [...beat.bullets, bullet], note: `${beat.note} ${note}`.trim() })
+    : Result.fail("a bullet belongs below a line such as `slide Why quorums?`")
+
+/** A `#` inside a word is not a note: it occurs in the target of a fault, such as `n1->n2#w1`, and in titles. */
+const noteMark = /\s#/
+const bulletMark = /^[-*•]\s+/
+
+/** Parses a talk. An error message starts with the line number. */
+export const parseTalk = (
+  text: string,
+  lessons: readonly Lesson[],
+  scenarios: readonly Scenario[],
+  folder = ".",
+): Result.Result<readonly TalkStep[], string> =>
+  Result.gen(function* () {
+    const beats: TalkStep[] = []
+    for (const [nth, written] of text.split("\n").entries()) {
+      if (/^\s*(#|$)/.test(written)) continue
+      const [line = "", ...notes] = written.split(noteMark).map((part) => part.trim())
+      const note = notes.join(" #")
+      const beat = bulletMark.test(line)
+        ? withBullet(beats.pop(), line.replace(bulletMark, ""), note)
+        : parseBeat(line, note, { lessons, scenarios, folder })
+      beats.push(yield* Result.mapError(beat, (why) => `line ${nth + 1}: ${why}`))
+    }
+    return beats.length === 0
+      ? yield* Result.fail("the talk is empty; add a line such as `split-brain predict`")
+      : beats
+  })
+
+/** Resolves once every slide has its code. */
+export const whenLoaded = (beats: readonly TalkStep[]): Promise<unknown> =>
+  Promise.all(beats.map((beat) => beat._tag === "code" && beat.loaded))
