@@ -75,6 +75,27 @@ describe.skipIf(chromium === undefined)("a page", () => {
     expect(await faultsOf(page)).toMatch(new RegExp(`^${kind}:${node}@\\w+\\+\\w+$`))
   })
 
+  it("announces the faults of its script, and has an example of a fault that works", async () => {
+    const page = await open(laptop, "run", "cluster")
+    expect(await textOf(page, "caption")).toMatch(/This run has a fault already: .*us-east at 1.08 s/)
+    const example = String(await page.evaluate(`${byId("faults")}.placeholder`))
+    await page.evaluate(`${byId("faults")}.value = ${JSON.stringify(example)}`)
+    await change(page, `${byId("written")}.querySelector("button")`)
+    expect(await faultsOf(page)).toContain(example)
+  })
+
+  it("says why an invariant was not checked, if that keeps the run from passing", async () => {
+    const page = await open(laptop, "run", "cluster")
+    await change(page, nodeOf("us-east"))
+    await untilShows(page, "headline", "Its case never arose: “While the loss of one region is the only fault")
+  })
+
+  it("shows on a phone that two lost regions leave no majority", async () => {
+    const page = await open(phone, "run", "cluster", "--faults", "outage:eu-west@1s+6s")
+    await goToMiddle(page)
+    expect(await textOf(page, "cluster")).toContain("1 of 3 regions is no majority")
+  })
+
   it("plays the recovery from a crash, to the time of its verdict", async () => {
     const page = await open(laptop, "run", "cluster")
     await change(page, nodeOf("us-west"))

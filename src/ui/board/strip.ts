@@ -82,7 +82,10 @@ export const drawRequests = (
 ): void => {
   const { label } = words
   const explanation = explanationOf(words)
-  const counts = [...latencySpansOf(history, now, words), failureSpanOf(history, explanation !== "")]
+  const allCounts = [...latencySpansOf(history, now, words), failureSpanOf(history, explanation !== "")]
+  // A cause that is cut short can read as another one, so on a phone it takes the place of the counts.
+  const isCauseAlone = words.cause !== undefined && minBars + 1 + widthOfSpans(allCounts) + explanation.length > width
+  const counts = isCauseAlone ? [] : allCounts
   const essentialWidth = minBars + 1 + widthOfSpans(counts) + Math.min(essentialExplanation, explanation.length)
   const hasLabel = label.length + 1 + essentialWidth <= width
   const barsLeft = hasLabel ? x + label.length + 1 : x
@@ -90,7 +93,10 @@ export const drawRequests = (
   const explanationRoom = textRoom - widthOfSpans(counts)
   if (explanationRoom < 0) return
 
-  const text: TextSpan[] = [...counts, [shortened(explanation, explanationRoom, false), "bad", "bold"]]
+  const text: TextSpan[] = [
+    ...counts,
+    [shortened(isCauseAlone ? `${words.cause}` : explanation, explanationRoom, false), "bad", "bold"],
+  ]
   const form = formFor(text, textRoom)
   assert(form !== undefined, "the explanation is shortened until the text fits")
   const textLeft = x + width - widthOfSpans(text, form)

@@ -1,5 +1,7 @@
 /** What a page says about the displayed time of its run: the caption below the picture, and the headline above it. */
 
+import { describeFaultWithTime } from "#simulator/run"
+import { firstFew } from "#simulator/text"
 import { formatBoardTime, proseWith, type RunBoard } from "#ui/board"
 import type { Headline } from "../diagrams/card.ts"
 import { conclusionHeadline, formatSearchAdvice, formatVerdict, verdictClass } from "../summary.ts"
@@ -35,6 +37,13 @@ export const outcomeOf = (playback: PagePlayback, { names }: RunBoard): Headline
   return headline && { ...headline, title: proseWith(names, headline.title), answer: proseWith(names, headline.answer) }
 }
 
+/** Announces the faults that the run already has, so that the reader does not take them for an effect of their own. */
+const formatPlannedFaults = ({ current: { input, scene } }: PagePlayback): string | undefined => {
+  const planned = input.faults.filter(({ at }) => at >= scene.from).map(describeFaultWithTime)
+  if (planned.length === 0) return undefined
+  return `This run has ${planned.length === 1 ? "a fault" : "faults"} already: ${firstFew(planned)}. Click a node to add your own.`
+}
+
 /** The sentence of the last stop until the board has a newer one, and the verdict at the end of a run without stops. */
 export const captionOf = (playback: PagePlayback, board: RunBoard, allowsFaults: boolean): PageCaption => {
   const { captions, health, names } = board
@@ -66,6 +75,8 @@ export const captionOf = (playback: PagePlayback, board: RunBoard, allowsFaults:
   if (stop !== undefined && stop.at >= (latest?.at ?? 0))
     return narrate(stop.label ? `<b>${escapeXml(stop.label)}</b>` : "", stop.text, stop.colour)
   if (at === from && stops[0]?.label === "1") return caption("", "The run pauses at each step to explain it.", "dim")
+  const planned = at === from && !playback.isChanged && !playback.sent.lesson && formatPlannedFaults(playback)
+  if (planned) return narrate("", planned, "plain")
   if (latest === undefined) return caption("", allowsFaults ? "Click a node to inject a fault." : "", "dim")
   return narrate(`<time>${formatBoardTime(latest.at)}</time>`, latest.text, latest.colour)
 }

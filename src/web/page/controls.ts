@@ -31,6 +31,10 @@ export const actionOf = (
   return isPlaying ? undefined : ["play", at === scene.from ? "Start" : "Continue"]
 }
 
+/** An example of the syntax of `--faults`, with a node of this run. */
+const exampleFaultOf = ({ view: { cast } }: PagePlayback): string =>
+  `latency:${cast.find(({ client }) => !client)?.id}->*=100ms@1s+2s`
+
 export const drawControls = (playback: PagePlayback, allows: Allowed): void => {
   const { at, end, rate, isPlaying, isAtEnd } = playback.player
   const { film, from, stops } = playback.current.scene
@@ -52,6 +56,7 @@ export const drawControls = (playback: PagePlayback, allows: Allowed): void => {
   element("action").hidden = act === ""
   element("undo").hidden = !playback.isChanged || playback.shown.pauses !== undefined
   for (const id of ["tools", "written"]) element(id).hidden = !allows.faults
+  elementOf(HTMLInputElement, "faults").placeholder ||= exampleFaultOf(playback)
   for (const id of ["open-designs", "save"]) element(id).hidden = !allows.designs
   for (const each of document.querySelectorAll<HTMLElement>(".sent")) each.hidden = playback.isChanged
   const { result } = film

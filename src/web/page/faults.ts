@@ -115,7 +115,10 @@ export class FaultEditor {
       this.#ifAllowed(each),
     )
     element("wrong").textContent = Result.isFailure(changed) ? changed.failure : ""
-    if (Result.isFailure(changed)) return
+    if (Result.isFailure(changed)) {
+      element("wrong").scrollIntoView({ block: "nearest" })
+      return
+    }
     const starts = changed.success.faults.slice(input.faults.length).map(({ at }) => Math.max(0, at - leadMicros))
     this.#playback.change(changed.success, starts.length === 0 ? this.#playback.shown.from : Math.min(...starts))
     scrollTo(0, 0)

@@ -49,7 +49,7 @@ const controls = `<div id="controls">
 <label id="tools">Click a node to <select id="tool">${tools.map(({ kind, label }) => `<option value="${kind}">${label}</option>`).join("")}</select></label><button id="undo" hidden>Undo</button><button id="open-designs">Design</button></div>
 </div>`
 
-const menus = `<form id="written" class="bar"><label for="faults">Add any fault</label><input id="faults" type="text" placeholder="latency:n1->n2=100ms@1s+2s" autocomplete="off" autocapitalize="off" spellcheck="false" aria-describedby="wrong"><button>Run</button></form><p id="wrong" class="bad" role="status"></p>
+const menus = `<form id="written" class="bar"><label for="faults">Add any fault</label><input id="faults" type="text" autocomplete="off" autocapitalize="off" spellcheck="false" aria-describedby="wrong"><button>Run</button></form><p id="wrong" class="bad" role="status"></p>
 <dialog id="design-menu" aria-label="Change the design"><div class="bar"><h2>Run the same input with another design</h2>${closeButton}</div><div id="designs"></div></dialog>`
 
 export const renderRule = (headline: RuleHeadline): string => {

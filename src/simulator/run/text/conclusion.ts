@@ -63,6 +63,13 @@ const ofReplay = (result: RunResult, invariant: string): Conclusion => {
     : conclusion("avoided", `${invariant} had nothing to check`, ["The violation is gone.", ...calls])
 }
 
+/** If one invariant alone keeps a complete run from passing, the reader needs to know what would have checked it. */
+const whyNoPass = ({ verdict, invariants }: RunResult): readonly string[] => {
+  const [only, ...others] = invariants.filter((each) => each.verdict === "unknown")
+  if (verdict !== "unknown" || only === undefined || others.length > 0) return []
+  return [only.skipped ? `The reason is that ${only.skipped}.` : `Its case never arose: “${only.description}”`]
+}
+
 const ofOrdinaryRun = (result: RunResult): Conclusion => {
   const { verdict, invariants } = result
   const unchecked = invariants.flatMap(({ name, verdict }) => (verdict === "unknown" ? name : []))
@@ -71,7 +78,7 @@ const ofOrdinaryRun = (result: RunResult): Conclusion => {
   const more = unchecked.length - maxNames
   const names = more > 1 ? [...unchecked.slice(0, maxNames), `${more} more`] : unchecked
   const incomplete = whyIncomplete(result)
-  const notChecked = unchecked.length === 0 ? [] : [`The run did not check ${listed(names)}.`]
+  const notChecked = unchecked.length === 0 ? [] : [`The run did not check ${listed(names)}.`, ...whyNoPass(result)]
   const details = incomplete === undefined ? notChecked : [incomplete]
   return conclusion(verdict, verdict === "unknown" ? `unknown: ${clause}` : clause, details)
 }
