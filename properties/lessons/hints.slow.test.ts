@@ -19,23 +19,35 @@ type Range = readonly [from: number, to: number]
 const timesIn = ([from, to]: Range, count: number): readonly number[] =>
   Array.from({ length: count }, (_, nth) => 1000 * Math.round((from + ((to - from) * nth) / (count - 1)) / 1000))
 
-describe.each(hinted)("the last hint of $name", ({ lesson, pauses, starts, ends, faults }) => {
+describe.each(hinted)("the last hint of $name", ({ lesson, pauses, actsAt, starts, ends, faults }) => {
   it("can be followed while the run waits", () => {
-    for (const [from, to] of [starts, ends]) expect(pauses.slice(0, -1).some((at) => from <= at && at <= to)).toBe(true)
-    expect(ends[1]).toBeLessThan(pauses.at(-1) ?? 0)
+    for (const at of actsAt) expect(pauses.slice(0, -1)).toContain(at)
+    expect((ends ?? starts)[1]).toBeLessThan(pauses.at(-1) ?? 0)
   })
 
   it("has the faults that the solution plays", () => {
-    const [from = 0, to = 0] = [starts, ends].map(([first, last]) => pauses.find((at) => first <= at && at <= last))
+    const [from = 0, to] = actsAt
     const parse = (text: string) =>
       Result.getOrThrow(withStudentFaults(new LessonRunner(scenarios), lesson, text)).faults
-    expect(parse(lesson.challenge.par)).toEqual(parse(faults(from, to)))
+    const par = parse(lesson.challenge.par)
+    // The solution ends every fault, even after the challenge is won.
+    expect(par).toEqual(parse(faults(from, to ?? from + (par[0]?.for ?? 0))))
   })
+
+  if (ends !== undefined && (isThorough || !isExpensive(lesson)))
+    it("asks for nothing after the challenge is won", () => {
+      const runner = new LessonRunner(scenarios)
+      const [from = 0, to = 0] = actsAt
+      const unended = Result.getOrThrow(withStudentFaults(runner, lesson, faults(from)))
+      expect(runner.check(lesson.rule, unended).failure?.at ?? Infinity).toBeGreaterThan(to)
+    })
 
   if (isThorough || !isExpensive(lesson))
     it("wins at any time in its ranges", () => {
       const [startCount, endCount] = isExpensive(lesson) ? [3, 2] : [7, 3]
-      const all = timesIn(starts, startCount).flatMap((from) => timesIn(ends, endCount).map((to) => faults(from, to)))
+      const all = timesIn(starts, startCount).flatMap((from) =>
+        ends === undefined ? [faults(from)] : timesIn(ends, endCount).map((to) => faults(from, to)),
+      )
       const attempts = (isThorough ? all : shuffled(all).slice(0, 1)).map((each) => grade(lesson, each))
       expect(attempts.flatMap(({ isMet, solution, reading }) => (isMet ? [] : `${solution}: ${reading.text}`))).toEqual(
         [],

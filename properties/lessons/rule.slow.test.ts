@@ -27,7 +27,10 @@ it("a bound on a count fails at the event that exceeds it", async () => {
 
 it("an invariant that a run never exercises is not said to hold", () => {
   const lesson = named("shrinking")
-  expect(runner.check(lesson.rule, runner.input(lesson, { operations: [] }))).toEqual({ verdict: "unchecked" })
+  expect(runner.check(lesson.rule, runner.input(lesson, { operations: [] }))).toEqual({
+    verdict: "unchecked",
+    endsAt: expect.any(Number),
+  })
 })
 
 describe("a view takes its labels from its own run", () => {

@@ -6,7 +6,7 @@ import { mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest"
-import { isPuzzle, LessonRunner, lessons, letterOf } from "#lessons"
+import { indexOfLetter, isPuzzle, LessonRunner, lessons, letterOf } from "#lessons"
 import { scenarios } from "#systems"
 import { hinted } from "../lessons/hints.ts"
 import { sample } from "../support/thorough/scale.ts"
@@ -32,11 +32,9 @@ const watchUntil = async (page: Page, end: RegExp): Promise<void> => {
 }
 
 /** Acts on the nodes of the last hint, at the first pause in each of its ranges. */
-const followHint = async (page: Page, { kind, nodes, pauses, starts, ends }: (typeof hinted)[number]) => {
-  // The list of a menu belongs to the browser, and no touch of a test reaches it.
+const followHint = async (page: Page, { kind, nodes, pauses, actsAt }: (typeof hinted)[number]) => {
   await page.until(`${byId("tool")}.checkVisibility()`)
-  await page.evaluate(`${byId("tool")}.value = "${kind}"`)
-  const actsAt = [starts, ends].map(([from, to]) => pauses.find((at) => from <= at && at <= to))
+  expect(await page.evaluate(`${byId("tool")}.value`), "The hint selects its fault.").toBe(kind)
   const isWon = `${byId("lesson")}.innerText.includes("✔ reached")`
   for (const at of pauses.slice(0, -1)) {
     await page.until(`${byId("at")}.value === "${at}" || ${isWon}`)
@@ -95,6 +93,7 @@ describe.skipIf(chromium === undefined)("on a phone", () => {
     await touch(page, wrong)
     await reloadAt(2)
     await untilPanel(page, new RegExp(`✗ ${wrong} `))
+    expect(await page.evaluate(`${buttonOf(right)}.innerText`)).toContain(repairs[indexOfLetter(right)]?.text)
     await touch(page, right)
     await untilPanel(page, new RegExp(`✔ ${right} `))
     while (!(await untilPanel(page, /Continue|Resume|6 SUMMARY/)).includes("6 SUMMARY")) await touch(page, "space")
@@ -102,7 +101,10 @@ describe.skipIf(chromium === undefined)("on a phone", () => {
     await reloadAt(3)
     const parts = questions.length + 2
     expect(await untilPanel(page, /Your result/)).toMatch(
-      new RegExp(`${parts - 1} of ${parts} right\\s+✗ Question.*✔ Challenge.*--repair ${right}`, "s"),
+      new RegExp(
+        `${parts - 2} of ${parts} right, and 1 on a later try\\s+✗ Question.*✔ Challenge.*--repair ${right}`,
+        "s",
+      ),
     )
     expect(page.problems()).toEqual([])
   })

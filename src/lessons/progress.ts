@@ -10,6 +10,8 @@ export interface Submission {
   readonly solution?: string
   /** The letter of the last repair that was chosen. */
   readonly repair?: string
+  /** The letter of the repair that was chosen before the trials showed which ones pass. Without it, `repair` counts as the first. */
+  readonly firstRepair?: string
 }
 
 /** In saved progress, this stands for the answer to a question that has changed, if later answers remain. */

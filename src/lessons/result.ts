@@ -21,7 +21,8 @@ export interface LessonResult {
   readonly questions: readonly (Graded & { readonly right: string })[]
   /** Only a solution that reaches the goal has a `score`. */
   readonly challenge: Graded & { readonly score?: Score; readonly par: Score }
-  readonly repair: Graded
+  /** `isCorrected` is set if the last choice is right, but the first one was wrong. */
+  readonly repair: Graded & { readonly isCorrected?: true }
 }
 
 function* gradeQuestion(runner: LessonRunner, lesson: Lesson, question: Question, given = "") {
@@ -46,6 +47,12 @@ function* gradeChosenRepair(runner: LessonRunner, lesson: Lesson, given = "") {
   return { given, isRight: true }
 }
 
+function* gradeRepairs(runner: LessonRunner, lesson: Lesson, { repair, firstRepair = repair }: Submission) {
+  const last = yield* gradeChosenRepair(runner, lesson, repair)
+  const first = yield* gradeChosenRepair(runner, lesson, firstRepair)
+  return last.isRight && !first.isRight ? { ...last, isCorrected: true as const } : last
+}
+
 /** Grades a submission. It yields between slices of its runs, so that a UI stays responsive. */
 export function* resultInSlices(runner: LessonRunner, lesson: Lesson, given: Submission): Interruptible<LessonResult> {
   const questions: LessonResult["questions"][number][] = []
@@ -54,14 +61,17 @@ export function* resultInSlices(runner: LessonRunner, lesson: Lesson, given: Sub
   return {
     questions,
     challenge: yield* gradeChallenge(runner, lesson, given.solution),
-    repair: yield* gradeChosenRepair(runner, lesson, given.repair),
+    repair: yield* gradeRepairs(runner, lesson, given),
   }
 }
 
-/** The number of right parts, as in `3 of 4 right`. */
+/** The number of right parts, as in `3 of 4 right`. A corrected repair is counted apart, because the first try shows which ones pass. */
 export const formatTally = ({ questions, challenge, repair }: LessonResult): string => {
   const parts = [...questions, challenge, repair]
-  return `${parts.filter(({ isRight }) => isRight).length} of ${parts.length} right`
+  const right = parts.filter(({ isRight }) => isRight).length
+  return repair.isCorrected
+    ? `${right - 1} of ${parts.length} right, and 1 on a later try`
+    : `${right} of ${parts.length} right`
 }
 
 const quoted = (options: readonly { readonly text: string }[], letter: string): string => {
@@ -88,12 +98,14 @@ export const linesOfResult = (lesson: Lesson, result: LessonResult): readonly Tu
   const won = challenge.score && `You won with ${formatScore(challenge.score)} (par: ${formatScore(challenge.par)}).`
   const { passes, fails } = trialLabels(lesson)
   const verdict = repair.isRight ? passes : fails
-  const chosen = repair.given && `Your choice ${quoted(lesson.repairs, repair.given)} ${verdict}.`
+  const whose = repair.isCorrected ? "Your first choice was wrong. Your last choice" : "Your choice"
+  const chosen = repair.given && `${whose} ${quoted(lesson.repairs, repair.given)} ${verdict}.`
+  const fix = lineOf(lesson.repairsAreTests === true ? "Test" : "Fix", repair, chosen ?? "Skipped.")
   return [
     { text: `Your result: ${formatTally(result)}`, look: "strong" },
     ...answers,
     lineOf("Challenge", challenge, won ?? "You have not reached the goal with a solution of your own."),
-    lineOf(lesson.repairsAreTests === true ? "Test" : "Fix", repair, chosen ?? "Skipped."),
+    repair.isCorrected ? { ...fix, look: "warn" } : fix,
   ]
 }
 

@@ -30,6 +30,7 @@ export const SavedProgress = Schema.Struct({
   answers: Schema.optionalKey(Schema.String),
   solution: Schema.optionalKey(Schema.String),
   repair: Schema.optionalKey(Schema.String),
+  firstRepair: Schema.optionalKey(Schema.String),
   seconds: Schema.Finite,
 })
 export type SavedProgress = typeof SavedProgress.Type
@@ -53,7 +54,7 @@ export interface RestoredProgress {
 
 /** The progress that still applies to a lesson. It resumes at the first part that has changed, and a finished lesson stays finished. */
 export const fromSaved = (hashes: TextHashes, saved: SavedProgress): RestoredProgress => {
-  const { asked: _, edition, question, answers: given = "", solution, repair, ...position } = saved
+  const { asked: _, edition, question, answers: given = "", solution, repair, firstRepair, ...position } = saved
   const now = hashes.asked
   const then = edition === hashes.edition ? now : saved.asked
   const answers = answersTo(now.questions, then?.questions ?? [], given)
@@ -73,6 +74,7 @@ export const fromSaved = (hashes: TextHashes, saved: SavedProgress): RestoredPro
     ...(answers !== "" && { answers }),
     ...(keepsSolution && solution !== undefined && { solution }),
     ...(keepsRepair && repair !== undefined && { repair }),
+    ...(keepsRepair && firstRepair !== undefined && { firstRepair }),
   }
   if (changes.length === 0) return { progress }
   const parts = then === undefined ? "the text of this lesson" : listed(changes.map(([, part]) => part))
@@ -86,6 +88,7 @@ export const merged = (theirs: LessonProgress, before: LessonProgress, mine: Les
   const length = Math.max(mine.answers?.length ?? 0, theirs.answers?.length ?? 0)
   const answers = Array.from({ length }, (_, nth) => latest((each) => each.answers?.[nth])).join("")
   const [solution, repair] = [latest((each) => each.solution), latest((each) => each.repair)]
+  const firstRepair = latest((each) => each.firstRepair)
   return {
     ...mine,
     isOver: mine.isOver || theirs.isOver,
@@ -93,5 +96,6 @@ export const merged = (theirs: LessonProgress, before: LessonProgress, mine: Les
     ...(answers !== "" && { answers }),
     ...(solution !== undefined && { solution }),
     ...(repair !== undefined && { repair }),
+    ...(firstRepair !== undefined && { firstRepair }),
   }
 }

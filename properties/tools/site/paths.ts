@@ -28,8 +28,8 @@ export const hrefOf = (from: string, to: string): string =>
   encodeURI(posix.relative(`/${posix.dirname(from)}`, `/${to}`))
 
 /** A link from one page to another, with plain text. */
-export const linkOf = (from: string, to: string, text: string): string =>
-  `<a href="${escapeXml(hrefOf(from, to))}">${escapeXml(text)}</a>`
+export const linkOf = (from: string, to: string, text: string, fragment = ""): string =>
+  `<a href="${escapeXml(hrefOf(from, to) + fragment)}">${escapeXml(text)}</a>`
 
 /** The Markdown files in the navigation. All other documents are found by following links. */
 export const mainDocuments = Object.entries({
@@ -39,14 +39,17 @@ export const mainDocuments = Object.entries({
   About: "README.md",
 }).filter(([, file]) => existsSync(inProject(file)))
 
-const sections = [
-  ["Course", homePath],
+const sections: readonly (readonly [label: string, path: string, fragment?: string])[] = [
+  // The home page starts with a demonstration.
+  ["Course", homePath, "#course"],
   ["Scenarios", scenariosPath],
   ...mainDocuments.map(([label, file]) => [label, documentPath(file)] as const),
-] as const
+]
 
 /** The navigation of the page `from`, as HTML. */
 export const navigationOf = (from: string): string =>
   `<nav id="site" aria-label="Site">${sections
-    .map(([label, to]) => (to === from ? `<span aria-current="page">${label}</span>` : linkOf(from, to, label)))
+    .map(([label, to, fragment]) =>
+      to === from ? `<span aria-current="page">${label}</span>` : linkOf(from, to, label, fragment),
+    )
     .join("")}</nav>`

@@ -1,5 +1,5 @@
 /** The interfaces between the tutor, the steps of a lesson, and the front end that displays them. */
-import type { Fault, FaultFamily } from "#simulator/world"
+import type { Fault, FaultFamily, FaultKind } from "#simulator/world"
 import type { Lesson, Rule } from "../lesson.ts"
 import type { LessonStep, Submission } from "../progress.ts"
 import type { RuleFailure, RuleHeadline } from "../rule.ts"
@@ -20,6 +20,8 @@ export interface TutorLine {
   readonly isCommand?: boolean
   /** Whether the line is further reading, which a front end may set apart. */
   readonly isReference?: boolean
+  /** Whether a front end that lacks room may drop the line. */
+  readonly isOptional?: boolean
   /** Replaces a command in `text` that the terminal UI would have to break, because a broken command cannot be copied. */
   readonly ifTooWide?: string
   readonly look?: "plain" | "dim" | "strong" | "accent" | "ok" | "warn" | "bad"
@@ -71,8 +73,8 @@ export interface RunDisplay {
   show(playable: RunnableInput, at: number, autoplay?: boolean, pauses?: readonly number[]): void
   /** Plays a part of a run in `watchSeconds`. It pauses only at its stops, also if it starts at one, and no card replaces it. */
   play(playable: RunnableInput, excerpt: Passage): void
-  /** Selects the first node or region that a sentence names, if the display has a selection. */
-  select?(sentence: string): void
+  /** Prepares the fault of a hint: it selects the first node or region that the sentence names, or the kind of fault. */
+  select?(sentence: string, kind: FaultKind): void
   /** Resumes or pauses the run. */
   turn(isPlaying: boolean): void
   /** Whether the run has nothing more to show. */

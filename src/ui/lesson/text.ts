@@ -31,10 +31,10 @@ const prefixWidth = (lines: readonly TutorLine[]): number => {
 const wrapWithUnits = (text: string, width: number): readonly string[] =>
   wrapHard(text.replace(/(?<=\d) (?=m?s\b|%)/g, "\ue000"), width).map((line) => line.replaceAll("\ue000", " "))
 
-/** Unless `isRoomy`, blank lines are dropped, and options share their rows. */
+/** Unless `isRoomy`, blank and optional lines are dropped, and options share their rows. */
 export const rowsOfText = (lines: readonly TutorLine[], width: number, isRoomy: boolean): readonly TextRow[] => {
   const options = isRoomy ? [] : lines.filter(isOption)
-  const others = lines.filter((line) => !options.includes(line))
+  const others = lines.filter((line) => !options.includes(line) && (isRoomy || line.isOptional !== true))
   const rows = others.flatMap(({ lead, text, look = "plain", isInline, ifTooWide }, nth): readonly TextRow[] => {
     if (text === "") return isRoomy ? [[]] : []
     if (ifTooWide !== undefined && columnsOf(text) > width) return rowsOfText([{ text: ifTooWide }], width, isRoomy)

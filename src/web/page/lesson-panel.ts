@@ -47,11 +47,14 @@ export const panelOf = (
       .filter((key) => lines.every((line) => line.key !== key))
       .map((key) => button(key, escapeXml(capitalize(key === hint.keys ? hint.label : `${hint.label}: ${key}`)))),
   )
+  const references = paragraphs(true).join("")
+  // Beside a run, the only reference is the command that tests a fix. It is folded, because a phone has no room for it.
+  const isFolded = step !== "summary" && references !== ""
   return {
     step: formatStepName(step),
     text: paragraphs(false).join(""),
     options: lines.map((line) => (line.key === undefined ? "" : optionButton(line.key, line))).join(""),
     keys: actions.join(""),
-    references: paragraphs(true).join(""),
+    references: isFolded ? `<details><summary>Test it in random runs</summary>${references}</details>` : references,
   }
 }

@@ -23,6 +23,8 @@ import {
   whyTooLate,
 } from "#lessons"
 import { withLoadFlags } from "#simulator/run"
+import type { FaultKind } from "#simulator/world"
+import { regionalFaults } from "#ui/board"
 import { leadMicros } from "#ui/film"
 import { element, elementOf, onButton, render } from "./dom.ts"
 import type { EmbeddedLesson } from "./embedded-run.ts"
@@ -175,7 +177,7 @@ export class LessonPanel {
     onButton("lesson", ({ key = "" }) => void this.#press(key))
     // After a click, space and enter must do what the panel says, so the button may not keep the focus.
     element("screen").addEventListener("click", ({ detail }) => {
-      if (detail > 0 && document.activeElement?.matches("#screen button"))
+      if (detail > 0 && document.activeElement?.matches("#screen button, #lesson summary"))
         element("lesson").focus({ preventScroll: true })
     })
     // Listen in the capture phase, so that the lesson receives a key before the viewer does.
@@ -224,6 +226,11 @@ class PageDisplay implements RunDisplay {
     const plays = !stops.includes(from)
     const start = plays ? from : Math.max(0, from - leadMicros)
     this.#viewer.show({ ...playable, from: start, about: invariantsOf(rule), until, passage }, from, plays)
+  }
+
+  select(_sentence: string, kind: FaultKind): void {
+    const tool = tools.find((each) => each.kind === kind || regionalFaults[each.kind] === kind)
+    if (tool !== undefined) elementOf(HTMLSelectElement, "tool").value = tool.kind
   }
 
   turn(isPlaying: boolean): void {
