@@ -10,7 +10,7 @@ const withRow = (row: unknown) => () => ({
   draw: () => ({ tally, columns: [{ title: "Nodes", boxes: [{ id: "n", rows: [{}, row] }] }] }),
 })
 
-const draw = (board: unknown) => {
+const boardOf = (board: unknown) => {
   const invariants = { starts: Invariant.never("It holds.", Events.starts, () => false) }
   const system = defineSystem({
     name: "drawn",
@@ -21,8 +21,9 @@ const draw = (board: unknown) => {
   })
   const session = new Session(scenarioOf(system), { lasts: 1_000_000 })
   session.pass(1000)
-  return session.view.board.model
+  return session.view.board
 }
+const draw = (board: unknown) => boardOf(board).model
 
 const failing = () => {
   throw new TypeError("no luck")
@@ -49,4 +50,22 @@ it.each([
 it("accepts a cell with further fields, and a field that is undefined", () => {
   const row = { left: [["x"]], right: undefined, cells: [{ glyph: "a", colour: "ok", key: 1 }] }
   expect(draw(withRow(row)).columns[0]?.boxes?.[0]?.rows[1]).toEqual(row)
+})
+
+it("draws a count that has no value yet, such as an average", () => {
+  const terms = [{ count: 0 / 0, label: "per node", colour: "ok" }]
+  expect(draw(() => ({ draw: () => ({ tally: { of: "jobs", terms }, columns: [] }) })).tally.terms).toEqual(terms)
+})
+
+it("reads the getters of a board that is an instance of a class", () => {
+  class Drawn {
+    readonly #label = "jobs"
+    get strip() {
+      return { label: this.#label }
+    }
+    draw() {
+      return { tally, columns: [] }
+    }
+  }
+  expect(boardOf(() => new Drawn()).strip.label).toBe("jobs")
 })

@@ -56,8 +56,10 @@ const logs = including(
   "clients",
 )
 const column = including({ title: text, subtitle: text, boxes: Is.list(box), dial, logs }, "title")
+/** It may be NaN, as an average is before its first value. */
+const count = Is.shape("a number", (value) => typeof value === "number")
 const tally = including(
-  { of: text, terms: Is.list(including({ count: Is.number, label: text }, "count", "label")) },
+  { of: text, terms: Is.list(including({ count, label: text }, "count", "label")) },
   "of",
   "terms",
 )
@@ -86,10 +88,11 @@ export const checkedBoard = (system: string, board: BoardSpec): BoardSpec => {
     const own = board({ ...watch, on: (events, handle) => watch.on(events, blamed(handle)) })
     if (own === undefined) return undefined
     Is.checked(live, own, "its result")
-    return {
-      ...own,
-      draw: blamed((followed) => Is.checked(picture, own.draw(followed), "draw()")),
+    const checked = {
+      draw: blamed((followed?: string) => Is.checked(picture, own.draw(followed), "draw()")),
       ...(own.flow && { flow: blamed(own.flow) }),
     }
+    // A copy would lose the getters of a class, and freeze those of an object.
+    return new Proxy(checked, { get: (_, field) => Reflect.get(field in checked ? checked : own, field) })
   })
 }
