@@ -114,6 +114,21 @@ describe("after a lesson has changed", () => {
   })
 })
 
+it("a lesson names the attempt that was unfinished when the student left, until they act", () => {
+  open().keep(quorums, { next: "break it", isOver: false, seconds: 9 })
+  const left = tutorOf(quorums)
+  left.press("a")
+  left.frame(1)
+  const [idle, resumed] = [tutorOf(quorums), tutorOf(quorums)]
+  idle.frame(1)
+  expect([open().notesOf(quorums).attempt, resumed.lines[0]?.text]).toEqual([
+    "a",
+    expect.stringContaining("attempt was a."),
+  ])
+  resumed.press("enter")
+  expect(open().notesOf(quorums)).toEqual({ next: "repair it", isOver: false, seconds: expect.any(Number) })
+})
+
 describe("two terminals", () => {
   it("keep each other's lessons", () => {
     const [one, two] = [open(), open()]

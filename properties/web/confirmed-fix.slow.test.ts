@@ -35,11 +35,13 @@ describe.skipIf(chromium === undefined)("a page", () => {
     await page.tap(byId("open-designs"))
     await page.tap(`document.querySelector('[data-choice="${choice}"][data-value="${value}"]')`)
   }
-  /** Presses the button beside the caption until it has started the fix. */
+  /** Presses the button beside the caption until it has started the fix. The page reads its label, which can change just before a click. */
   const playFix = async (page: Page) => {
-    for (let label = ""; label !== "Play the fix"; ) {
+    await page.evaluate(
+      `${byId("action")}.addEventListener("click", function () { window.pressed = this.textContent }, { capture: true })`,
+    )
+    while ((await page.evaluate("window.pressed")) !== "Play the fix") {
       await page.until(`!${byId("action")}.hidden`)
-      label = await textOf(page, "action")
       await page.tap(byId("action"))
     }
   }

@@ -1,9 +1,10 @@
 /** A lesson in a browser, off its script: reloads, changed choices, keys on focused controls, and storage that fails. */
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
+import { pathToFileURL } from "node:url"
 import { afterAll, assert, beforeAll, describe, expect, it, onTestFinished } from "vitest"
-import { LessonRunner, lessons } from "#lessons"
+import { LessonRunner, lessons, textHashesOf } from "#lessons"
 import { scenarios } from "#systems"
 import { runCliInline } from "../cli/run-cli.ts"
 import { type Browser, chromium, openBrowser, type Page } from "./browser.ts"
@@ -70,6 +71,37 @@ describe.skipIf(chromium === undefined)("the page of a lesson", () => {
     await reloaded(["enter", /4 REPAIR IT/], ["b", /✗ b fails/], ["space", /1 of 3 right.*--answers a --faults/s])
     await click(page, ["a", /1 PREDICT/])
     await reloaded(...toAnswer)
+  })
+
+  it("names the attempt that a reload has ended", async () => {
+    const page = await open()
+    await click(page, ...toChallenge)
+    await page.tap(nodeOf("n2"))
+    await untilPanel(page, /You 1 fault/)
+    await page.reload()
+    expect(await untilPanel(page, /Paused at 2 s/)).toMatch(/Your unfinished attempt was \w+:n2@2s/)
+    await click(page, ["enter", /^(?!.*unfinished).*4 REPAIR IT/s])
+  })
+
+  it("keeps its progress apart from another course's lesson of the same name, and finds it after a move", async () => {
+    const pathIn = (name: string) => join(mkdtempSync(join(folder, name)), "lesson.html")
+    const [foreign, moved] = [pathIn("foreign"), pathIn("moved")]
+    const html = readFileSync(file, "utf8")
+    const { asked, edition } = textHashesOf(lesson)
+    const hashes = [edition, asked.challenge, asked.repairs, ...asked.questions]
+    writeFileSync(foreign, html.replaceAll(new RegExp(hashes.join("|"), "g"), "other-$&"))
+    writeFileSync(moved, html)
+    const page = await open()
+    const visit = async (path: string) => {
+      await page.evaluate(`window.isOld = true; location.href = ${JSON.stringify(pathToFileURL(path))}`)
+      await page.until("window.isOld === undefined")
+      return untilPanel(page, /PREDICT|WATCH|BREAK IT/)
+    }
+    await click(page, ...toChallenge)
+    expect(await visit(foreign)).not.toContain("An update")
+    await click(page, ["space", /How many/])
+    expect(await visit(file)).toContain("3 BREAK IT")
+    expect(await visit(moved)).toContain("3 BREAK IT")
   })
 
   it("has a button for each fix after a wrong one", async () => {
@@ -155,7 +187,7 @@ describe.skipIf(chromium === undefined)("the page of a lesson", () => {
   })
 
   it("sets damaged progress aside, and says so", async () => {
-    const key = "snowglobe/lessons/async-replication"
+    const key = `snowglobe/lessons/${pathToFileURL(folder).pathname}/async-replication`
     const page = await open(`localStorage.setItem("${key}", '{"progress":7}')`)
     expect(await untilPanel(page, /Continue/)).toContain("Your saved progress was damaged")
     expect(await page.evaluate(`localStorage.getItem("${key}/damaged")`)).toBe('{"progress":7}')

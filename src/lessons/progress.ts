@@ -26,6 +26,8 @@ export interface LessonProgress extends Submission {
   readonly next?: LessonStep
   /** The index of the question, if that step is "predict" or "watch". Without it, the answers decide. */
   readonly question?: number
+  /** The faults or letters of an unfinished attempt, if that step is "break it". */
+  readonly attempt?: string
   /** Whether the student has ever finished the lesson. */
   readonly isOver: boolean
   /** The wall-clock time spent on the lesson. */

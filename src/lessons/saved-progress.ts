@@ -26,6 +26,7 @@ export const SavedProgress = Schema.Struct({
   edition: Schema.optionalKey(Schema.String),
   next: Schema.optionalKey(Schema.Literals(lessonSteps)),
   question: Schema.optionalKey(Schema.Int),
+  attempt: Schema.optionalKey(Schema.String),
   isOver: Schema.Boolean,
   answers: Schema.optionalKey(Schema.String),
   solution: Schema.optionalKey(Schema.String),

@@ -8,7 +8,9 @@ function showProgress(prefix: string): void {
   const line = document.getElementById("progress") as HTMLElement
   let texts: readonly (string | null)[]
   try {
-    texts = tiles.map(({ dataset }) => localStorage.getItem(prefix + dataset.lesson))
+    texts = tiles.map(({ pathname, dataset }) =>
+      localStorage.getItem(prefix + pathname.replace(/[^/]*$/, dataset.lesson ?? "")),
+    )
     localStorage.setItem(prefix, "")
     localStorage.removeItem(prefix)
   } catch {

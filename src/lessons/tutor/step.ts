@@ -115,6 +115,8 @@ export interface StepHandler {
   readonly hints: readonly KeyHint[]
   /** What the student has submitted so far. */
   readonly submission: Submission
+  /** The student's own attempt at a challenge while it is unfinished, in the syntax of a solution. */
+  readonly unfinished?: string | undefined
   readonly isOver: boolean
   /** Whether the student may inject faults. */
   readonly isOpen: boolean

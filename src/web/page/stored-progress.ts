@@ -12,8 +12,9 @@ import {
   type TextHashes,
   toSaved,
 } from "#lessons"
+import { deepEqual } from "#simulator/util"
 
-/** The key of a lesson's entry is this prefix and its name. */
+/** The key of a lesson's entry is this prefix, the folder of its page and its name. Two courses may share a storage and a name. */
 export const progressKeyPrefix = "snowglobe/lessons/"
 
 /** `status` describes the progress in a few words, for an index of lessons, which cannot run them. */
@@ -23,6 +24,7 @@ const cannotSave = "This browser cannot save your progress. Keep this page open 
 const wasDamaged = "Your saved progress was damaged, so the lesson starts again."
 
 export class StoredProgress {
+  readonly #name: string
   readonly #key: string
   readonly #hashes: TextHashes
   /** The progress in this tab when it last read or wrote the storage. */
@@ -32,7 +34,8 @@ export class StoredProgress {
   #hasFailed = false
 
   constructor(name: string, hashes: TextHashes) {
-    this.#key = progressKeyPrefix + name
+    this.#name = name
+    this.#key = progressKeyPrefix + location.pathname.replace(/[^/]*$/, name)
     this.#hashes = hashes
   }
 
@@ -46,10 +49,19 @@ export class StoredProgress {
     }
   }
 
+  /** The progress of this very lesson in another folder, from which its page may have moved. */
+  #readMoved(): RestoredProgress {
+    const same = Object.keys(localStorage)
+      .filter((key) => key.startsWith(progressKeyPrefix) && key.endsWith(`/${this.#name}`))
+      .flatMap((key) => Option.toArray(Schema.decodeOption(Entry)(localStorage.getItem(key) ?? "")))
+      .find(({ progress }) => deepEqual(progress.asked, this.#hashes.asked))
+    return fromSaved(this.#hashes, same?.progress ?? noProgress)
+  }
+
   /** A damaged entry is set aside. */
   #read(): RestoredProgress {
     const text = localStorage.getItem(this.#key)
-    if (text === null) return { progress: noProgress }
+    if (text === null) return this.#readMoved()
     const entry = Schema.decodeOption(Entry)(text)
     if (Option.isSome(entry)) return fromSaved(this.#hashes, entry.value.progress)
     localStorage.setItem(`${this.#key}/damaged`, text)
