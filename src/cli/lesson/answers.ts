@@ -10,6 +10,7 @@ import {
   gradeAttempt,
   gradeRepair,
   indexOfLetter,
+  isPuzzle,
   isValidSubmission,
   type Lesson,
   type LessonRunner,
@@ -49,6 +50,13 @@ interface Grade {
   /** Whether all that was submitted is right. */
   readonly isRight: boolean
 }
+
+/** The parts of a lesson that a submission leaves out, each with its flag. */
+export const missingParts = (lesson: Lesson, { answers = "", solution, repair }: Submission): readonly string[] => [
+  ...lesson.questions.flatMap((_, nth) => (nth < answers.length ? [] : `question ${nth + 1} (--answers)`)),
+  ...(solution === undefined ? [`the challenge (--${isPuzzle(lesson.challenge) ? "picks" : "faults"})`] : []),
+  ...(repair === undefined ? [`the ${lesson.repairsAreTests === true ? "test" : "fix"} (--repair)`] : []),
+]
 
 /** Grades the predictions, the solution and the fix. Fails with a one-line error if the submission is invalid. */
 export const gradeAnswers = (
