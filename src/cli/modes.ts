@@ -52,6 +52,10 @@ const table: readonly Row[] = [
   ["lesson",    "tui plain",            "tui faults picks"],
   ["lesson",    "plain",                "answers repair"],
 
+  ["check",     "plain",                "load ascii seed runs watchdog time max-memory"],
+
+  ["grade",     "json plain",           "load ascii json csv feedback gradescope seed runs watchdog time max-memory jobs"],
+
   ["present",   "notes rehearse plain", "ascii notes"],
   ["present",   "rehearse plain",       "load rehearse"],
 

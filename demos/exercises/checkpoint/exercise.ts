@@ -11,7 +11,7 @@
  * - few-writes: of any 3 consecutive calls of `apply`, at most 1 writes to disk. That call may write several files.
  *
  * Check it in the folder `exercises`:
- *   npx snowglobe shake checkpoint/storm --load checkpoint/check.ts
+ *   npx snowglobe check checkpoint
  */
 
 export interface Sale {

@@ -14,8 +14,8 @@ import {
   serve,
   View,
 } from "snowglobe"
+import { defineExercise } from "snowglobe/exercises"
 import { openStore, transactionLabel, writes } from "../store.ts"
-import { rejectUnsolved } from "../unsolved.ts"
 import type { Disk, Projection } from "./exercise.ts"
 
 type StartProjection = (disk: Disk) => Projection
@@ -34,8 +34,12 @@ const progress = { position: Schema.Int, totals: Schema.String }
 const Resumed = Schema.TaggedStruct("Resumed", progress)
 const Applied = Schema.TaggedStruct("Applied", { ...progress, hasWritten: Schema.Boolean })
 
-const show = (totalOf: (product: string) => number) =>
-  order.product.literals.map((product) => `${product} ${totalOf(product)}`).join(", ")
+/** It also shows a product that was never sold, and quotes a total that is text, so that neither equals the right totals. */
+const show = (totals: Readonly<Record<string, number>>) =>
+  [...new Set([...order.product.literals, ...Object.keys(totals).filter((product) => totals[product] !== 0)])]
+    .map((product) => [product, totals[product] ?? 0] as const)
+    .map(([product, total]) => `${product} ${typeof total === "string" ? JSON.stringify(total) : total}`)
+    .join(", ")
 
 const log = serve(
   Log,
@@ -58,7 +62,7 @@ const projector = (startProjection: StartProjection) =>
     const store = yield* openStore
     const { read } = client(Log, "log")
     const projection = startProjection({ read: store.read, write: (file, value) => store.write({ [file]: value }) })
-    const totals = () => show((product) => projection.totals()[product] ?? 0)
+    const totals = () => show(projection.totals())
     let position = projection.resumeAfter
     if (!Number.isInteger(position) || position < 0) throw new Error(`resumeAfter is ${position}, not a position or 0`)
     yield* store.flush
@@ -83,10 +87,9 @@ const totalsMatch = always("The totals are those of the log up to the projection
   const steps: [Events.EventOrigin, string][] = []
   on(writes, (write, at) => steps.push([at, `the projection ${write}`]))
   on(facts(Resumed, Applied), ({ _tag, position, totals }, at) => {
-    const included = sales.slice(0, position)
-    const expected = show((product) =>
-      included.reduce((sum, sale) => sum + (sale.product === product ? sale.quantity : 0), 0),
-    )
+    const sums: Record<string, number> = {}
+    for (const { product, quantity } of sales.slice(0, position)) sums[product] = (sums[product] ?? 0) + quantity
+    const expected = show(sums)
     const step = `the projection ${_tag === "Resumed" ? "resumes after" : "applies"} position ${position}`
     check(position <= sales.length, () => `${step}, but the log ends at position ${sales.length}`)
     check(totals === expected, () => ({
@@ -146,8 +149,7 @@ const catchesUp = eventually("The projection reaches the end of the log.", Event
 })
 
 /** Returns the scenario `checkpoint/storm`, in which the projector uses `startProjection`. */
-export const check = (startProjection: StartProjection) => {
-  rejectUnsolved(startProjection)
+export const check = defineExercise((startProjection: StartProjection) => {
   const system = defineSystem({
     name: "checkpoint",
     description: "A projection sums the events of a log, and resumes from a checkpoint after a crash.",
@@ -188,4 +190,4 @@ export const check = (startProjection: StartProjection) => {
       until: 10_000,
     },
   })
-}
+})

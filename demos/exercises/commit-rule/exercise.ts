@@ -15,7 +15,7 @@
  * - commits-advance: while a majority of the nodes is up, the leader commits its whole log.
  *
  * Check it in the folder `exercises`:
- *   npx snowglobe shake commit-rule/storm --load commit-rule/check.ts
+ *   npx snowglobe check commit-rule
  */
 
 export interface Leader {

@@ -12,7 +12,7 @@
  * The rule must be pure: it reads only its argument, and remembers nothing between calls.
  *
  * Check it in the folder `exercises`:
- *   npx tsx consumer-invariant/check.ts
+ *   npx snowglobe check consumer-invariant
  */
 
 /** The account, just after the consumer has received a message, written to its disk or sent an acknowledgement. */

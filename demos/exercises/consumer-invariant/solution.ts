@@ -1,5 +1,4 @@
 /** A solution: no acknowledged deposit is missing, and none counts twice. A deposit that is only received may count or not. */
-import type { Account } from "./exercise.ts"
+import { check } from "./system.ts"
 
-export const invariant = ({ balance, received, acknowledged }: Account): boolean =>
-  acknowledged <= balance && balance <= received
+export default check(({ balance, received, acknowledged }) => acknowledged <= balance && balance <= received)

@@ -1,13 +1,14 @@
 /** The runs that grade a rule about an account. They use the queue of the exercise `idempotent-consumer`, with 4 consumers. */
 import * as fc from "fast-check"
 import { Events, facts, type ScriptFault, simulate } from "snowglobe"
-import type { Design, Exercise, RunInput } from "../grade.ts"
+import { defineInvariantExercise, type ExerciseDesign } from "snowglobe/exercises"
 import type { Database } from "../idempotent-consumer/exercise.ts"
 import { type Consume, Handling, Queue, systemWith } from "../idempotent-consumer/system.ts"
 import { Transactions } from "../store.ts"
 import type { Account } from "./exercise.ts"
 
-interface Input extends RunInput {
+interface Input {
+  readonly faults: readonly ScriptFault[]
   readonly seed: number
   readonly deposits: readonly { readonly at: number; readonly amount: 10 | 20 | 50 }[]
 }
@@ -60,7 +61,7 @@ const accounts: Events.Events<Account> = steps.mapAccum(
   },
 )
 
-const design = (name: string, consume: Consume): Design<Input, Account> => {
+const design = (name: string, consume: Consume): ExerciseDesign<Input, Account> => {
   const system = systemWith(consume)
   const statesOf = ({ seed, deposits, faults }: Input) => {
     const calls = deposits.map(({ at, amount }) => ({
@@ -81,9 +82,7 @@ const correct: Consume = ({ id, amount }, database, acknowledge) => {
   acknowledge()
 }
 
-export const exercise: Exercise<Input, Account> = {
-  noun: "state",
-  runs: 100,
+export const check = defineInvariantExercise<Input, Account>({
   inputs,
   correct: design("the correct consumer", correct),
   flawed: [
@@ -121,4 +120,4 @@ export const exercise: Exercise<Input, Account> = {
     "An exactly-once effect has 2 halves: none is lost, and none happens twice.",
     "Between its receipt and its acknowledgement, a message may have had its effect or not.",
   ],
-}
+})

@@ -1,4 +1,4 @@
 /** A wrong attempt: the balance is exactly the sum of the acknowledged deposits. */
-import type { Account } from "./exercise.ts"
+import { check } from "./system.ts"
 
-export const invariant = ({ balance, acknowledged }: Account): boolean => balance === acknowledged
+export default check(({ balance, acknowledged }) => balance === acknowledged)

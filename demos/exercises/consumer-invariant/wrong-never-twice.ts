@@ -1,4 +1,4 @@
 /** A wrong attempt: no deposit counts twice. */
-import type { Account } from "./exercise.ts"
+import { check } from "./system.ts"
 
-export const invariant = ({ balance, received }: Account): boolean => balance <= received
+export default check(({ balance, received }) => balance <= received)

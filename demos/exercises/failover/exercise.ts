@@ -14,7 +14,7 @@
  * - fails-back: traffic is on the primary whenever the last 12 probes all succeeded.
  *
  * Check it in the folder `exercises`:
- *   npx snowglobe shake failover/storm --load failover/check.ts
+ *   npx snowglobe check failover
  */
 
 export type Region = "primary" | "standby"

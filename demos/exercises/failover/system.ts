@@ -15,7 +15,7 @@ import {
   serve,
   View,
 } from "snowglobe"
-import { rejectUnsolved } from "../unsolved.ts"
+import { defineExercise } from "snowglobe/exercises"
 import type { Monitor } from "./exercise.ts"
 
 const Region = Schema.Literals(["primary", "standby"])
@@ -119,8 +119,7 @@ const recovers = eventually("After the faults stop, the traffic is on the primar
 })
 
 /** Returns the scenario `failover/storm`, in which the DNS server uses `startMonitor`. */
-export const check = (startMonitor: StartMonitor) => {
-  rejectUnsolved(startMonitor)
+export const check = defineExercise((startMonitor: StartMonitor) => {
   const system = defineSystem({
     name: "failover",
     description: "A DNS server probes the primary region, and fails over to the standby.",
@@ -149,4 +148,4 @@ export const check = (startMonitor: StartMonitor) => {
     ),
   })
   return defineScenario({ system, storm: { millis: 3000, operations: 4 } })
-}
+})

@@ -10,11 +10,11 @@
  * Store the balance of an account as a number under the key `balance:ACCOUNT`, such as `balance:ann`. A missing balance means 0.
  * You may use any other keys as you like. Your function must keep 3 invariants:
  * - never-twice: no deposit is added to a balance twice.
- * - never-lost: when a deposit is acknowledged, the balance includes it.
+ * - never-lost: once a deposit is acknowledged, the balance includes it.
  * - queue-drains: the queue receives an acknowledgement for every message.
  *
  * Check it in the folder `exercises`:
- *   npx snowglobe shake idempotent-consumer/storm --load idempotent-consumer/check.ts
+ *   npx snowglobe check idempotent-consumer
  */
 
 export interface Deposit {

@@ -15,7 +15,7 @@
  * The rule must be pure: it reads only its argument, and remembers nothing between calls.
  *
  * Check it in the folder `exercises`:
- *   npx tsx log-invariant/check.ts
+ *   npx snowglobe check log-invariant
  */
 
 /** The cluster, just after one of these fields has changed. A write is a unique name, such as "w1". */

@@ -1,7 +1,7 @@
 /** A solution: a majority has every acknowledged write. Any 2 majorities share a node, so every election has a voter with that write. */
-import type { Cluster } from "./exercise.ts"
+import { check } from "./system.ts"
 
-export const invariant = ({ logs, acknowledged }: Cluster): boolean => {
+export default check(({ logs, acknowledged }) => {
   const all = Object.values(logs)
   return acknowledged.every((write) => all.filter((log) => log.includes(write)).length > all.length / 2)
-}
+})

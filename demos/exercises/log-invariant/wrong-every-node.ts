@@ -1,5 +1,6 @@
 /** A wrong attempt: every node has every acknowledged write. */
-import type { Cluster } from "./exercise.ts"
+import { check } from "./system.ts"
 
-export const invariant = ({ logs, acknowledged }: Cluster): boolean =>
-  Object.values(logs).every((log) => acknowledged.every((write) => log.includes(write)))
+export default check(({ logs, acknowledged }) =>
+  Object.values(logs).every((log) => acknowledged.every((write) => log.includes(write))),
+)

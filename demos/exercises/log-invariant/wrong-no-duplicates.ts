@@ -1,5 +1,4 @@
 /** A wrong attempt: no log has a write twice. */
-import type { Cluster } from "./exercise.ts"
+import { check } from "./system.ts"
 
-export const invariant = ({ logs }: Cluster): boolean =>
-  Object.values(logs).every((log) => new Set(log).size === log.length)
+export default check(({ logs }) => Object.values(logs).every((log) => new Set(log).size === log.length))

@@ -14,7 +14,7 @@ import {
   serve,
   View,
 } from "snowglobe"
-import { rejectUnsolved } from "../unsolved.ts"
+import { defineExercise } from "snowglobe/exercises"
 import type { Hash, Lookup } from "./exercise.ts"
 
 type CreateRing = (servers: readonly string[], hash: Hash) => Lookup
@@ -26,12 +26,15 @@ const Registry = Changes.add(Rpc.make("list", { success: Names }))
 
 const firstServers = ["A", "B"]
 const Servers = Storage.durable("/servers", Names, firstServers)
+/** A key, by its index, whose owner differs from that of the next point on the ring. */
+const Stray = Schema.Struct({ key: Schema.Int, point: Schema.String, pointOwner: Schema.String })
 /** A router's results for all keys. An owner that is not one of the servers is "?". */
-const Built = Schema.TaggedStruct("Built", { servers: Names, owners: Schema.String })
+const Built = Schema.TaggedStruct("Built", { servers: Names, owners: Schema.String, stray: Schema.optionalKey(Stray) })
 type Ring = typeof Built.Type & { readonly at: Events.EventOrigin }
 
 /** The hash of the last key is so high that its lookup has to wrap around the ring. */
 const keys = [...Array.from({ length: 599 }, (_, index) => `user${index}`), "user456799"]
+const isKey = new Set(keys)
 const show = (servers: readonly string[]) => `[${servers.join(" ")}]`
 const areSame = (a: readonly string[], b: readonly string[]) =>
   a.length === b.length && a.every((each) => b.includes(each))
@@ -43,6 +46,21 @@ const hash: Hash = (text) => {
   bits = Math.imul(bits ^ (bits >>> 16), 0x85ebca6b)
   bits = Math.imul(bits ^ (bits >>> 13), 0xc2b2ae35)
   return (bits ^ (bits >>> 16)) >>> 0
+}
+
+/** The keys that are compared with their next points: the one that wraps around, and a sample of the others. */
+const sampledKeys = [keys.length - 1, ...Array(20).keys()]
+
+/** The points are the texts that the ring has hashed. The lookup of such a text lands on that very point, and so shows its server. */
+const findStray = (lookup: Lookup, hashed: ReadonlyMap<string, number>): typeof Stray.Type | undefined => {
+  const points = [...hashed].filter(([text]) => !isKey.has(text)).toSorted(([, a], [, b]) => a - b)
+  for (const key of sampledKeys) {
+    const text = keys[key] ?? ""
+    const position = hash(text)
+    const [point] = points.find(([, at]) => at >= position) ?? points[0] ?? []
+    if (point !== undefined && lookup(point) !== lookup(text)) return { key, point, pointOwner: String(lookup(point)) }
+  }
+  return undefined
 }
 
 const registry = serve(
@@ -71,16 +89,22 @@ const router = (createRing: CreateRing) =>
         ...listed.filter((each) => !servers.includes(each)),
         ...servers.filter((each) => listed.includes(each)),
       ]
-      const lookup = createRing([...servers], hash)
+      const hashed = new Map<string, number>()
+      const lookup = createRing([...servers], (text) => {
+        const position = hash(text)
+        hashed.set(text, position)
+        return position
+      })
       const owners = keys.map((key) => lookup(key)).map((owner) => (servers.includes(owner) ? owner : "?"))
-      yield* record(Built, { servers, owners: owners.join("") })
+      const stray = findStray(lookup, hashed)
+      yield* record(Built, { servers, owners: owners.join(""), ...(stray && { stray }) })
     })
     return yield* Effect.forever(Effect.andThen(Effect.ignore(refresh), Effect.sleep("200 millis")))
   })
 
 const rings = facts(Built)
-const locate = (key: number) =>
-  `${keys[key]} (at ${((100 * hash(keys[key] ?? "")) / 2 ** 32).toFixed(4)} % of the hash range)`
+const place = (text = "") => `${text} (at ${((100 * hash(text)) / 2 ** 32).toFixed(4)} % of the hash range)`
+const locate = (key: number) => place(keys[key])
 const stepOf = ({ at, servers, owners }: Ring, key: number) =>
   [at, `${at.node} builds a ring for ${show(servers)}, in which ${keys[key]} belongs to ${owners[key]}`] as const
 
@@ -104,6 +128,17 @@ const balanced = always("No server owns more than 1.5× its fair share of the ke
           `${server} owns ${owned} of ${keys.length} keys in the ring for ${show(servers)}, but its fair share is ${fairShare}`,
       )
     }
+  }),
+)
+
+const nextPoint = always("A key belongs to the server of the first point at or after its hash.", ({ on, check }) =>
+  on(rings, ({ servers, owners, stray }) => {
+    const { key = 0, point, pointOwner } = stray ?? {}
+    check(
+      stray === undefined,
+      () =>
+        `in the ring for ${show(servers)}, ${locate(key)} belongs to ${owners[key]}. The next point around the ring is ${place(point)}, and a key with exactly that hash belongs to ${pointOwner}`,
+    )
   }),
 )
 
@@ -144,8 +179,7 @@ const routersCatchUp = eventually("Both routers build a ring for the current ser
 })
 
 /** Returns the scenario `ring-lookup/storm`, in which both routers use `createRing`. */
-export const check = (createRing: CreateRing) => {
-  rejectUnsolved(createRing)
+export const check = defineExercise((createRing: CreateRing) => {
   const system = defineSystem({
     name: "ring-lookup",
     description: "Two routers map keys to servers, which join and leave.",
@@ -161,9 +195,10 @@ export const check = (createRing: CreateRing) => {
         (a, b) => !areSame(a.servers, b.servers),
       ),
       balanced,
+      "next-point": nextPoint,
       "routers-catch-up": routersCatchUp,
     },
     labels: [View.labelFor(Names, show), View.labelFor(Built, ({ servers }) => `builds a ring for ${show(servers)}`)],
   })
   return defineScenario({ system, storm: { millis: 1500, operations: 8 } })
-}
+})

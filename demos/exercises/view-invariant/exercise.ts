@@ -14,7 +14,7 @@
  * The rule must be pure: it reads only its argument, and remembers nothing between calls.
  *
  * Check it in the folder `exercises`:
- *   npx tsx view-invariant/check.ts
+ *   npx snowglobe check view-invariant
  */
 
 export interface Moment {

@@ -1,5 +1,6 @@
 /** A solution: whatever the log has at one moment, the view has at that moment or at a later one. */
-import type { History } from "./exercise.ts"
+import { check } from "./system.ts"
 
-export const invariant = ({ moments }: History): boolean =>
-  moments.every(({ log }, nth) => moments.slice(nth).some(({ view }) => view >= log))
+export default check(({ moments }) =>
+  moments.every(({ log }, nth) => moments.slice(nth).some(({ view }) => view >= log)),
+)

@@ -1,4 +1,4 @@
 /** A wrong attempt: the view is never ahead of the log. */
-import type { History } from "./exercise.ts"
+import { check } from "./system.ts"
 
-export const invariant = ({ moments }: History): boolean => moments.every(({ log, view }) => view <= log)
+export default check(({ moments }) => moments.every(({ log, view }) => view <= log))

@@ -50,7 +50,7 @@ export const counterexamples = [
   },
   {
     file: "ring-lookup/wrong-first-server.ts",
-    invariant: "routers-agree",
+    invariant: "next-point",
     token:
       "sg1.i1bydnUzcs5LSvQpD1VAzm1F-aUlqUXFuonpRakgzaDw083Jz88uLYCHmZF5sYJhsYKpgYGSjlK-YXK6EUglatBk5WfmKekoFacWlaUWKVkpuSghHACxw9DB1MBA2wRsSFFqemZxSVEl1HqYM4yUdAzAUCnNIis_M0cpFgAX0Lc",
   },

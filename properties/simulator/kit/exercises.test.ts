@@ -2,6 +2,7 @@
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { fileURLToPath } from "node:url"
+import * as Record from "effect/Record"
 import * as Result from "effect/Result"
 import { describe, expect, it, onTestFinished } from "vitest"
 import { inputOfRun, shake } from "#search"
@@ -9,7 +10,7 @@ import { decodeToken, run, type Scenario, violatedIn } from "#simulator/run"
 import { check as checkpoint } from "../../../demos/exercises/checkpoint/system.ts"
 import { check as commitRule } from "../../../demos/exercises/commit-rule/system.ts"
 import { check as failover } from "../../../demos/exercises/failover/system.ts"
-import { check as consumer } from "../../../demos/exercises/idempotent-consumer/system.ts"
+import { type Consume, check as consumer } from "../../../demos/exercises/idempotent-consumer/system.ts"
 import { check as ring } from "../../../demos/exercises/ring-lookup/system.ts"
 import { runCliInline } from "../../cli/run-cli.ts"
 import { filesMatching } from "../../support/glob.ts"
@@ -60,6 +61,14 @@ it("reports an unsolved exercise in one line", () => {
   )
 })
 
+it.each([
+  ["single quotes", "throw new Error('TODO: decide')"],
+  ["a template", "throw new Error(`TODO decide`)"],
+  ["no task", 'throw Error("TODO")'],
+])("finds a TODO line with %s", (_, line) => {
+  expect(() => failover(new Function(line) as never)).toThrow("the exercise is not solved yet")
+})
+
 it("lets only `check.ts` load a student's file", () => {
   const loadsExercise = /^import (?!type ).*exercise\.ts"/m
   const loaders = filesLike("**/*.ts").filter((file) => loadsExercise.test(readFileSync(folder + file, "utf8")))
@@ -86,19 +95,22 @@ it("grades the student's function, even if the file exports a scenario that hold
   expect([code, out]).toEqual([1, expect.stringContaining("fails-over")])
 })
 
-const ringWith = (points: number, wraps = true) =>
+type Point = { readonly server: string; readonly at: number }
+const nextPoint = (all: readonly Point[], position: number) => all.find(({ at }) => at >= position)
+
+const ringWith = (
+  points: number,
+  pointOf = (all: readonly Point[], position: number) => nextPoint(all, position) ?? all[0],
+) =>
   ring((servers, hash) => {
     const all = servers
       .flatMap((server) => Array.from({ length: points }, (_, index) => ({ server, at: hash(`${index}/${server}`) })))
       .toSorted((a, b) => a.at - b.at)
-    return (key) => {
-      const position = hash(key)
-      return (all.find(({ at }) => at > position) ?? (wraps ? all[0] : undefined))?.server ?? ""
-    }
+    return (key) => pointOf(all, hash(key))?.server ?? ""
   })
 
 /** A projection that saves after every `interval` events: first the totals to a new file, and then that file's position. */
-const projectionWith = (interval: number) =>
+const projectionWith = (interval: number, extra = {}) =>
   checkpoint((disk) => {
     const resumeAfter = disk.read<number>("latest") ?? 0
     const totals = disk.read<Record<string, number>>(`totals-${resumeAfter}`) ?? {}
@@ -108,7 +120,7 @@ const projectionWith = (interval: number) =>
       disk.write(`totals-${position}`, totals)
       disk.write("latest", position)
     }
-    return { resumeAfter, apply, totals: () => totals }
+    return { resumeAfter, apply, totals: () => ({ ...totals, ...extra }) }
   })
 
 const monitorWith = (failures: number, successes: number) =>
@@ -124,11 +136,22 @@ const monitorWith = (failures: number, successes: number) =>
   })
 
 /** A consumer that stores each deposit first, and then computes the balance from all stored deposits. */
-const recomputing = consumer(({ id, account, amount }, database, acknowledge) => {
+const recompute: Consume = ({ id, account, amount }, database, acknowledge) => {
   const amounts: Record<string, number> = { ...database.read<Record<string, number>>(account), [id]: amount }
   database.write({ [account]: amounts })
   database.write({ [`balance:${account}`]: Object.values(amounts).reduce((sum, each) => sum + each) })
   acknowledge()
+}
+const recomputing = consumer(recompute)
+
+const storingText = consumer((deposit, { read, write }, acknowledge) => {
+  const asText = (value: unknown) => (typeof value === "number" ? String(value) : value)
+  recompute(deposit, { read, write: (values) => write(Record.map(values, asText)) }, acknowledge)
+})
+
+const clearing = consumer((deposit, database, acknowledge) => {
+  recompute(deposit, database, acknowledge)
+  database.write({ [`balance:${deposit.account}`]: 0 })
 })
 
 const alsoOnAllNodes = commitRule(({ term, log, matched }) => {
@@ -152,7 +175,21 @@ describe("the checks", () => {
     ["a leader that never commits", "commits-advance", commitRule(() => 0)],
     ["a leader that commits its whole log", "commits-survive", commitRule(({ log }) => log.length)],
     ["a ring with 1 point for each server", "balanced", ringWith(1)],
-    ["a ring that does not wrap around", "has-owner", ringWith(100, false)],
+    ["a ring that does not wrap around", "has-owner", ringWith(100, nextPoint)],
+    ["a ring that stops at its last point", "next-point", ringWith(100, (all, at) => nextPoint(all, at) ?? all.at(-1))],
+    [
+      "a ring that takes the previous point",
+      "next-point",
+      ringWith(100, (all, key) => all.findLast(({ at }) => at <= key) ?? all.at(-1)),
+    ],
+    [
+      "a ring that skips a point at the key's hash",
+      "next-point",
+      ringWith(100, (all, at) => nextPoint(all, at + 1) ?? all[0]),
+    ],
+    ["a consumer that stores its balance as text", "no-defects", storingText],
+    ["a consumer that clears its balance after the acknowledgement", "never-lost", clearing],
+    ["a projection with a product that was never sold", "totals-match", projectionWith(3, { coffee: 1 })],
     ["a consumer that drops every message", "never-lost", consumer((_deposit, _database, ack) => ack())],
     ["a consumer that never acknowledges", "queue-drains", consumer(() => {})],
     ["a projection that never saves", "short-replay", projectionWith(1000)],

@@ -1,28 +1,30 @@
 /** The exercises in which a student states an invariant. No test loads an `exercise.ts`, which a student may edit. */
-import { spawnSync } from "node:child_process"
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
-import { tmpdir } from "node:os"
 import { join } from "node:path"
-import { fileURLToPath, pathToFileURL } from "node:url"
-import { describe, expect, it, onTestFinished, vi } from "vitest"
-import { checkInvariant } from "../../../demos/exercises/check-invariant.ts"
-import { exercise as consumer } from "../../../demos/exercises/consumer-invariant/system.ts"
-import { type Exercise, Grader, type Rule, type RunInput } from "../../../demos/exercises/grade.ts"
-import { exercise as log } from "../../../demos/exercises/log-invariant/system.ts"
-import { exercise as view } from "../../../demos/exercises/view-invariant/system.ts"
+import { fileURLToPath } from "node:url"
+import { describe, expect, it } from "vitest"
+import { gradeOfRule, RuleGrader, type StatedInvariant } from "#exercises"
+import { check as consumer } from "../../../demos/exercises/consumer-invariant/system.ts"
+import { check as log } from "../../../demos/exercises/log-invariant/system.ts"
+import { check as view } from "../../../demos/exercises/view-invariant/system.ts"
+
+type Rule<State> = (state: State) => boolean
+
+const exerciseOf = <State>(check: (rule: Rule<State>) => object) =>
+  (check(() => true) as StatedInvariant<unknown, State>).exercise
 
 const folder = fileURLToPath(new URL("../../../demos/exercises/", import.meta.url))
 
 /** An answer without a rule is a file of the exercise. */
 type Answer<State> = readonly [name: string, grade: "right" | "too strong" | "too weak", rule?: Rule<State>]
 
-const grades = <Input extends RunInput, State>(
+const grades = <State>(
   name: string,
-  exercise: Exercise<Input, State>,
+  check: (rule: Rule<State>) => object,
   answers: readonly Answer<NoInfer<State>>[],
 ) =>
   describe(name, async () => {
-    const grader = await Grader.of(exercise, 1)
+    const exercise = exerciseOf(check)
+    const grader = await RuleGrader.of(exercise, 1)
     const all: readonly Answer<State>[] = [
       ["solution.ts", "right"],
       ["always true", "too weak", () => true],
@@ -31,7 +33,7 @@ const grades = <Input extends RunInput, State>(
     ]
 
     it.for(all)("grades %s as %s, with evidence", async ([answer, expected, given]) => {
-      const rule: Rule<State> = given ?? (await import(join(folder, name, answer))).invariant
+      const rule: Rule<State> = given ?? (await import(join(folder, name, answer))).default.rule
       const verdicts = grader.grade(rule)
       const complaints = verdicts.map(({ _tag }) => _tag).filter((tag) => tag !== "accepted" && tag !== "rejected")
       expect([...new Set(complaints)]).toEqual(expected === "right" ? [] : [expected])
@@ -44,7 +46,7 @@ const grades = <Input extends RunInput, State>(
     })
 
     it("shows harm in each flawed design, and none in the correct one, under another seed", async () => {
-      const verdicts = (await Grader.of(exercise, 2)).grade((state) => exercise.harmIn(state) === undefined)
+      const verdicts = (await RuleGrader.of(exercise, 2)).grade((state) => exercise.harmIn(state) === undefined)
       expect(verdicts.map(({ _tag }) => _tag)).toEqual(["accepted", "rejected", "rejected", "rejected"])
       expect(verdicts[0]).toMatchObject({ runs: name === "log-invariant" ? 200 : 100 })
     })
@@ -146,62 +148,22 @@ grades("view-invariant", view, [
   ],
 ])
 
-describe("the command", () => {
-  const check = async (source: string, ...args: readonly string[]) => {
-    const scratch = mkdtempSync(join(tmpdir(), "snowglobe-rule-"))
-    const lines: string[] = []
-    for (const method of ["log", "error"] as const)
-      vi.spyOn(console, method).mockImplementation((text: string) => void lines.push(...text.split("\n")))
-    onTestFinished(() => {
-      vi.restoreAllMocks()
-      rmSync(scratch, { recursive: true })
-    })
-    const file = join(scratch, "rule.mjs")
-    writeFileSync(file, source)
-    return { code: await checkInvariant(consumer, pathToFileURL(file), ["--runs", "1", ...args]), lines }
-  }
+describe("the grader", async () => {
+  const grader = await RuleGrader.of(exerciseOf(consumer), 1, 1)
 
   it.each([
-    ["export const invariant = ({ logs }) => logs.length > 0", /it throws TypeError: .* for \{ balance: 0, /],
-    ['export const invariant = () => { throw new Error("a\\nb") }', /it throws Error: a b for/],
-    ["export const invariant = () => {}", /must return true or false, but it returns undefined for/],
-    ["export const invariant = ({ balance }) => balance", /it returns 0 for/],
-    ["export const invariant = async () => { throw 1 }", /returns a promise; remove async$/],
-    [
-      "let last = 0; export const invariant = ({ balance }) => last <= (last = balance)",
-      /must be pure, but it returns both/,
-    ],
-    ["export const rule = () => true", /must export a function named invariant$/],
-    ["export const invariant = (", /rule.mjs does not load: /],
-  ])("refuses `%s` in one line", async (source, line) => {
-    expect(await check(source)).toEqual({ code: 3, lines: [expect.stringMatching(line)] })
+    ["({ logs }) => logs.length > 0", /it throws TypeError: .* for \{ balance: 0, /],
+    ['() => { throw new Error("a\\nb") }', /it throws Error: a b for/],
+    ["() => {}", /must return true or false, but it returns undefined for/],
+    ["({ balance }) => balance", /it returns 0 for/],
+    ["async () => { throw 1 }", /returns a promise; remove async$/],
+    ["({ balance }) => last <= (last = balance)", /must be pure, but it returns both/],
+  ])("refuses `%s` in one line", (source, line) => {
+    expect(() => grader.grade(new Function(`let last = 0; return ${source}`)())).toThrow(line)
   })
 
-  it.each([
-    ["--seed x", /--seed needs an integer from 1/],
-    ["--runs 0", /--runs needs an integer from 1/],
-    ["--jobs", /unexpected --jobs; the arguments are/],
-    ["typo.ts", /there is no file typo.ts/],
-  ])("refuses %s in one line", async (args, line) => {
-    expect(await check("", ...args.split(" "))).toEqual({ code: 3, lines: [expect.stringMatching(line)] })
-  })
-
-  it("gives no verdict if the runs are too few to show a flaw", async () => {
-    const { code, lines } = await check(
-      "export const invariant = (a) => a.acknowledged <= a.balance && a.balance <= a.received",
-    )
-    expect([code, lines.at(-1)]).toEqual([2, "The result is unknown. Try more runs with --runs."])
-  })
-
-  it.each([
-    ["solution.ts", 0, "Your rule is right"],
-    ["wrong-equal.ts", 1, "{ balance: 10, received: 10, acknowledged: 0 }"],
-  ])("grades %s with the exit code %i", (file, code, text) => {
-    const args = ["--import", "tsx", "check.ts", file]
-    const { status, stdout } = spawnSync(process.execPath, args, {
-      cwd: join(folder, "consumer-invariant"),
-      encoding: "utf8",
-    })
-    expect([status, stdout]).toEqual([code, expect.stringContaining(text)])
+  it("gives no verdict if the runs are too few to show a flaw", () => {
+    const verdicts = grader.grade((each) => each.acknowledged <= each.balance && each.balance <= each.received)
+    expect(gradeOfRule(verdicts)).toBe("unknown")
   })
 })

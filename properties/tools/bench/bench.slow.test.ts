@@ -106,7 +106,8 @@ it.each(Object.entries(groups).filter(([name]) => name !== "express" && name !==
     onTestFinished(() => progress.mockRestore())
     const { rows } = await group(minimal)
     expect(progress).toHaveBeenCalledWith(expect.stringMatching(/^measuring 1\//))
-    if (name === "commands") expect(rows.map(({ ratio }) => ratio)).toEqual([undefined, undefined])
+    if (name === "commands" || name === "grading")
+      expect(rows.map(({ ratio }) => ratio)).toEqual([undefined, undefined])
     else expect(rows.filter(({ ratio }) => ratio !== undefined).length).toBeGreaterThanOrEqual(3)
     for (const number of rows.flatMap(({ value, ratio }) => [value, ...Object.values(ratio ?? {})])) {
       expect(number).toSatisfy((each: number) => Number.isFinite(each) && each > 0)

@@ -10,7 +10,7 @@ const searches = [
   { scenario: "cluster/storm", runs: 100 },
 ]
 
-const inSources = (path: string): string => fileURLToPath(new URL(`../../../src/${path}`, import.meta.url))
+export const inSources = (path: string): string => fileURLToPath(new URL(`../../../src/${path}`, import.meta.url))
 
 const timeShake = (scenario: string, runs: number): Row => {
   const args = ["shake", scenario, "--runs", `${runs}`, "--jobs", "1"]

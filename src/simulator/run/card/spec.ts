@@ -16,7 +16,7 @@ export interface ViewContext {
   readonly subjects: readonly string[]
 }
 
-/** The sentences of a card. Write them with `prose`, and take every number from the runs. */
+/** The sentences of a card. Take every number from the runs. */
 interface CardText {
   /** The answer to the scenario's `opening.question`, with a figure if there is one. */
   readonly answer: string
@@ -40,18 +40,19 @@ interface CardText {
  *
  * The left side shows the scripted run. The right side shows the same input with the fix, and its run lasts at least as long. The
  * terminal UI also draws the views of runs with other designs and faults. If a function throws, the default card is shown instead.
- * @internal
  */
 export interface CardSpec {
   /** The standard name of the concept, such as "Retry storm". */
   readonly concept: string
   /** A short phrase for this case of it, such as "recovered, and still down". */
   readonly hook: string
+  /** The titles of the left and the right side. */
   readonly headings: readonly [problem: string, fix: string]
   /** 1 or 2 views of one side, the more important one first. Both sides get the same value axis, and only the left keeps its steps. */
   readonly views: (run: Recording, context: ViewContext) => readonly CardView[]
   /** The views of the right side, if a card without a `change` shows another part of the same run there. */
   readonly otherViews?: (run: Recording) => readonly CardView[]
+  /** The sentences, from the runs of both sides. */
   readonly text: (problem: Recording, fix: Recording, context: Pick<ViewContext, "subjects">) => CardText
   /** One paper or book, such as "Garcia-Molina and Salem, Sagas (1987)". */
   readonly read: string

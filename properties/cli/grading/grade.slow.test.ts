@@ -1,0 +1,129 @@
+/** A teacher follows the guide in a folder outside the repository, and grades a class with real worker processes. */
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { dirname, join } from "node:path"
+import { fileURLToPath } from "node:url"
+import { afterAll, beforeAll, expect, it } from "vitest"
+import { read } from "../../tools/docs/sections.ts"
+import { runCli, runCliJson } from "../run-cli.ts"
+
+const guide = read("demos/guide/teaching.md")
+const [home, project] = [process.cwd(), mkdtempSync(join(tmpdir(), "snowglobe-class-"))]
+
+const write = (files: Readonly<Record<string, string>>): void => {
+  for (const [path, text] of Object.entries(files)) {
+    mkdirSync(dirname(path), { recursive: true })
+    writeFileSync(path, text)
+  }
+}
+
+beforeAll(() => {
+  process.chdir(project)
+  write(
+    Object.fromEntries(Array.from(guide.matchAll(/```ts\n\/\/ (\S+)\n(.*?)```/gs), ([, path, code]) => [path, code])),
+  )
+  mkdirSync("node_modules")
+  symlinkSync(fileURLToPath(new URL("../../../node_modules/fast-check", import.meta.url)), "node_modules/fast-check")
+})
+afterAll(() => {
+  process.chdir(home)
+  rmSync(project, { recursive: true })
+})
+
+const accepts = (body: string) => `export const accepts = (stored: number, incoming: number) => { ${body} }\n`
+const [right, wrong] = [accepts("return incoming > stored"), accepts("return true")]
+const rule = (body: string) => `export const invariant = (all: number[]) => { ${body} }\n`
+const isSorted = "return all.every((each, nth) => nth === 0 || all[nth - 1] <= each)"
+const lesson = (answer: string) =>
+  `npx snowglobe lesson async-replication --answers ${answer} --faults 'isolate:n1@2s+1300ms' --repair a\r\n`
+
+it("the tutorial gives its table, a gradebook, and feedback whose command replays the mistake", async () => {
+  write({
+    "submissions/ann/accept/exercise.ts": right,
+    "submissions/ann/order/exercise.ts": rule(isSorted),
+    "submissions/ann/lesson.txt": lesson("b"),
+    "submissions/bob/week 1/accept/exercise.ts": wrong,
+    "submissions/bob/week 1/order/exercise.ts": rule("return true"),
+    "submissions/bob/week 1/lesson.txt": lesson("a"),
+    "submissions/cy/accept/exercise.ts": readFileSync("accept/exercise.ts", "utf8"),
+    "submissions/__MACOSX/cy/accept/._exercise.ts": "",
+  })
+  const args = ["grade", "homework.ts", "submissions", "--csv", "grades.csv", "--seed", "4711", "--runs", "30"]
+  const { code, out } = await runCli(...args)
+  expect({ code, out }).toEqual({ code: 0, out: /```text\n(student .*?)\n```/s.exec(guide)?.[1] })
+  const csv = readFileSync("grades.csv", "utf8")
+  expect(csv).toBe(
+    "\uFEFFstudent,points,accept,order,async-replication\r\nann,10,4,3,3\r\nbob,2,0,0,2\r\ncy,0,0,0,0\r\n",
+  )
+
+  const feedback = readFileSync("feedback/bob.txt", "utf8")
+  expect(feedback).not.toContain("snowglobe-grade-")
+  expect(feedback).toContain("npx snowglobe check order --seed 4711 --runs 30")
+  const [, replay = ""] = /npx snowglobe ((?:replay|run) .*--load accept\/check.ts)/.exec(feedback) ?? []
+  write({ "accept/exercise.ts": wrong })
+  expect(await runCli(...replay.split(" "))).toMatchObject({ code: 1, out: expect.stringContaining("keeps-newest") })
+
+  write({ "grades.csv": csv.replace("bob,2", "bob,5") })
+  expect(await runCli(...args)).toMatchObject({ code: 3, err: [expect.stringContaining("or it was edited")] })
+})
+
+it("a bad submission earns nothing, and affects no other", async () => {
+  const bad: Readonly<Record<string, readonly [code: string, status: string, feedback: string]>> = {
+    buffers: [rule("const kept = []; for (;;) kept.push(Buffer.alloc(1e7, 1))"), "does not end", "500 MB"],
+    exits: [rule(`console.log("right"); process.exit(0); ${isSorted}`), "does not end", "exited"],
+    "exits at once": [`process.exit(0)\n${rule(isSorted)}`, "does not load", "process.exit"],
+    helper: [`const todo = () => { throw new Error('TODO') }\n${rule("return todo()")}`, "not started", "TODO"],
+    solution: ['export { invariant } from "./solution.ts"', "does not load", "solution.ts"],
+    syntax: [rule("return <"), "does not load", "order/exercise.ts:1"],
+    twice: [rule("return true"), "ambiguous", "exercise.ts and old/exercise.ts"],
+    zoë: [rule(isSorted), "right", "Your rule is right"],
+  }
+  for (const [name, [code]] of Object.entries(bad)) write({ [`bad/${name}/exercise.ts`]: code })
+  write({ "order/solution.ts": rule(isSorted), "bad/twice/old/exercise.ts": rule(isSorted) })
+  const { json } = await runCliJson("grade", "order", "bad", "--runs", "10", "--max-memory", "500MB")
+  expect(json.students).toMatchObject(
+    Object.entries(bad).map(([student, [, status, text]]) => ({
+      student,
+      points: status === "right" ? 1 : 0,
+      parts: [{ status, feedback: expect.stringContaining(text) }],
+    })),
+  )
+})
+
+it("check ends a rule that loops", async () => {
+  write({ "loop/check.ts": readFileSync("order/check.ts", "utf8"), "loop/exercise.ts": rule("for (;;);") })
+  expect(await runCli("check", "loop", "--watchdog", "1s")).toMatchObject({
+    code: 1,
+    out: expect.stringContaining("timed out after 1 s"),
+  })
+})
+
+it("writes Gradescope's results for one submission, and replaces its own file", async () => {
+  write({
+    "quiz.ts": readFileSync("homework.ts", "utf8").replace(/.*exercise:.*\n/g, ""),
+    "one/answers.txt": lesson("a"),
+  })
+  for (const _ of ["writes", "replaces"])
+    expect(await runCli("grade", "quiz.ts", "one", "--gradescope", "results.json")).toMatchObject({ code: 0 })
+  expect(JSON.parse(readFileSync("results.json", "utf8"))).toMatchObject({
+    score: 2,
+    tests: [{ name: "async-replication", score: 2, max_score: 3, output: expect.stringContaining("✗ Question") }],
+  })
+})
+
+it("refuses a broken exercise, instead of failing the class", async () => {
+  write({ "broken/check.ts": 'import { accepts } from "./exercise.ts"\naccepts.a.b', "broken/exercise.ts": right })
+  write({ "few/ann/exercise.ts": right })
+  expect(await runCli("grade", "broken", "few", "--csv", "none.csv")).toMatchObject({
+    code: 3,
+    err: [expect.stringContaining("the exercise broken fails with its own exercise.ts")],
+  })
+  expect(existsSync("none.csv")).toBe(false)
+})
+
+it("lesson names the missing parts, and does not pass without them", async () => {
+  expect(await runCli("lesson", "async-replication", "--repair", "a")).toMatchObject({
+    code: 2,
+    out: expect.stringContaining("Missing: question 1 (--answers) and the challenge (--faults)."),
+  })
+})

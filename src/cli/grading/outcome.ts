@@ -1,0 +1,18 @@
+/** The result of checking one part of one submission. */
+
+export type PartStatus =
+  "right" | "wrong" | "unknown" | "not started" | "missing" | "ambiguous" | "does not load" | "does not end"
+
+export interface PartOutcome {
+  readonly status: PartStatus
+  /** What makes a part wrong: the violated invariant, "too strong" or "too weak", or the tally of a lesson. */
+  readonly reason?: string
+  /** The share of the points that a partly right lesson earns, from 0 to 1. */
+  readonly share?: number
+  /** The explanation for the student. It has no control characters, apart from the colours that were requested. */
+  readonly feedback: readonly string[]
+}
+
+/** The status with its reason, as in `wrong (fails-over)`. */
+export const formatStatus = ({ status, reason }: PartOutcome): string =>
+  reason === undefined ? status : `${status} (${reason})`

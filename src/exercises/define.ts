@@ -1,0 +1,80 @@
+/** An exercise is a function from a student's answer to what checks it. The file `check.ts` applies it to the export of `exercise.ts`. */
+import { Is } from "#simulator/kit"
+import { type AnySystem, type Scenario, scenarioOf } from "#simulator/run"
+import type { InvariantExercise } from "./rule-grader.ts"
+
+/** Starts the message about an answer that still has its TODO line. */
+export const notSolved = "the exercise is not solved yet"
+
+/** It reads the source of the answer, because a call outside a run could loop forever. */
+const rejectUnsolved = (answer: unknown): void => {
+  if (typeof answer !== "function") return
+  const [line, , task] = /\bError\(\s*(["'`])TODO\b:? *(.*?)\1/.exec(String(answer)) ?? []
+  if (line === undefined) return
+  const error = new Error(`${notSolved}. Replace the TODO line in ${answer.name}${task ? `: ${task}` : ""}`)
+  // Without a stack, the command line does not name the teacher's file as the place of the error.
+  error.stack = ""
+  throw error
+}
+
+/**
+ * Defines an exercise in which the student writes an algorithm. `build` puts an answer into a system or a scenario, whose invariants
+ * check it. Apply the result to the student's function, and make that the default export of `check.ts`.
+ * It throws if the function still has a line such as `throw new Error("TODO: choose a region")`.
+ */
+export const defineExercise = Is.guard("defineExercise", { build: Is.callback })(
+  <Answer>(build: (answer: Answer) => Scenario | AnySystem): ((answer: Answer) => Scenario) =>
+    (answer) => {
+      rejectUnsolved(answer)
+      return scenarioOf(build(answer))
+    },
+)
+
+/** A student's rule, together with the exercise that grades it. */
+export class StatedInvariant<Input = unknown, State = unknown> {
+  readonly exercise: InvariantExercise<Input, State>
+  readonly rule: (state: State) => boolean
+
+  constructor(exercise: InvariantExercise<Input, State>, rule: (state: State) => boolean) {
+    this.exercise = exercise
+    this.rule = rule
+  }
+}
+
+const designShape = Is.struct({ name: Is.string, statesOf: Is.callback }, "name", "statesOf")
+
+const exerciseShape = Is.struct<InvariantExercise<unknown, unknown>>(
+  {
+    inputs: Is.having("an arbitrary of fast-check", "generate"),
+    correct: designShape,
+    flawed: {
+      ...Is.list(designShape),
+      name: "a list of at least 1 design",
+      test: (value) => Array.isArray(value) && value.length > 0,
+    },
+    harmIn: Is.callback,
+    excuseFor: Is.callback,
+    sizeOf: Is.callback,
+    noun: Is.oneOf("state", "history"),
+    runs: Is.shape("a whole number from 1", (value) => Number.isInteger(value) && Is.positive.test(value)),
+    flawedShare: Is.shape("a number above 0, up to 1", (value) => Is.positive.test(value) && Number(value) <= 1),
+    summary: Is.list(Is.string),
+  },
+  "inputs",
+  "correct",
+  "flawed",
+  "harmIn",
+)
+
+/**
+ * Defines an exercise in which the student states an invariant: a pure function that returns whether a state is allowed. It is too strong
+ * if it rejects a state of the correct design, and too weak if it accepts a harmful state of a flawed one.
+ * Use the result like that of `defineExercise`.
+ */
+export const defineInvariantExercise = Is.guard("defineInvariantExercise", { exercise: exerciseShape })(
+  <Input, State>(exercise: InvariantExercise<Input, State>): ((rule: (state: State) => boolean) => object) =>
+    (rule) => {
+      rejectUnsolved(Is.checked(Is.callback, rule, "the invariant"))
+      return new StatedInvariant(exercise, rule)
+    },
+)
