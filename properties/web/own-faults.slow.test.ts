@@ -87,7 +87,7 @@ describe.skipIf(chromium === undefined)("a page", () => {
   it("says why an invariant was not checked, if that keeps the run from passing", async () => {
     const page = await open(laptop, "run", "cluster")
     await change(page, nodeOf("us-east"))
-    await untilShows(page, "headline", "Its case never arose: “While the loss of one region is the only fault")
+    await untilShows(page, "headline", /Its case never arose: “While the loss of one region is the only fault/)
   })
 
   it("shows on a phone that two lost regions leave no majority", async () => {
