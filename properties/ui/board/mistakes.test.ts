@@ -52,9 +52,10 @@ it("accepts a cell with further fields, and a field that is undefined", () => {
   expect(draw(withRow(row)).columns[0]?.boxes?.[0]?.rows[1]).toEqual(row)
 })
 
-it("draws a count that has no value yet, such as an average", () => {
+it("shows the tally of servers while a count has no value yet, such as an average", () => {
   const terms = [{ count: 0 / 0, label: "per node", colour: "ok" }]
-  expect(draw(() => ({ draw: () => ({ tally: { of: "jobs", terms }, columns: [] }) })).tally.terms).toEqual(terms)
+  const shown = draw(() => ({ draw: () => ({ tally: { of: "jobs", terms }, columns: [] }) })).tally
+  expect(shown.terms.map(({ count, label }) => `${count} ${label}`)).toEqual(["1 up", "0 down"])
 })
 
 it("reads the getters of a board that is an instance of a class", () => {
