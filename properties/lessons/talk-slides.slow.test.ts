@@ -32,6 +32,13 @@ const screensOf = async (lines: readonly string[], columns = 80, rows = 24) => {
   return screens
 }
 
+it("ignores the tabs and spaces that align a heading", () => {
+  expect(firstOf("section Two\tphases |  A  vote,\tthen a commit")).toMatchObject({
+    title: "Two phases",
+    subtitle: "A vote, then a commit",
+  })
+})
+
 describe("bullets", () => {
   it("appear one by one, and add their notes to the slide's", async () => {
     const lines = ["Slide Why quorums? # Pause.", "- They overlap. # Draw it.", "  * They survive a crash."]

@@ -24,7 +24,7 @@ type Parsed = Result.Result<SlideContent, string>
 
 /** Parses `TEXT` or `TEXT | SUBTITLE`. */
 const parseHeading = (_tag: "title" | "section", text: string): Parsed => {
-  const [title = "", ...rest] = text.split("|")
+  const [title = "", ...rest] = text.replaceAll(/\s+/g, " ").split("|")
   return title.trim() === ""
     ? Result.fail(`the ${_tag} has no text; write, for example, \`${_tag} Queues | Does each job run once?\``)
     : Result.succeed({ _tag, title: title.trim(), subtitle: rest.join("|").trim() })
