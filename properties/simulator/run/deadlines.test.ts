@@ -10,12 +10,12 @@ const Ended = Schema.TaggedStruct("Ended", { id: Schema.Number })
 const idsOf = (fact: typeof Begun | typeof Ended) => facts(fact).map(({ id }) => id)
 
 describe("leadsTo, in a system that always has a job under way", () => {
-  /** A job begins every 100 ms and takes 250 ms. The faults stop after 1 s. */
-  const verdictOf = ({ stuck = -1, retried = -1, options = {}, millis = 250, until = 27_000_000 }) => {
+  /** A job begins every 100 ms and takes 250 ms, or 45 s if it is `slow`. The faults stop after 1 s. */
+  const verdictOf = ({ stuck = -1, retried = -1, slow = [-1], options = {}, millis = 250, until = 27_000_000 }) => {
     const job = Effect.fnUntraced(function* (id: number) {
       yield* record(Begun, { id })
       if (id === retried) return yield* Effect.forever(Effect.delay(record(Begun, { id }), 250))
-      yield* Effect.sleep(millis)
+      yield* Effect.sleep(slow.includes(id) ? 45_000 : millis)
       if (id !== stuck) yield* record(Ended, { id })
     })
     const worker = Effect.gen(function* () {
@@ -28,6 +28,8 @@ describe("leadsTo, in a system that always has a job under way", () => {
     return run(scenario, { ...scenario.script(1), faults: [], calmAt: 1_000_000, until }).verdict
   }
 
+  const minutes = (count: number) => ({ recoversWithin: count * 60_000 })
+
   it.each([
     ["no job is stuck", {}, "holds"],
     ["no job is stuck, and the user has set a deadline", { options: { recoversWithin: "2 seconds" } }, "holds"],
@@ -35,6 +37,10 @@ describe("leadsTo, in a system that always has a job under way", () => {
     ["a job from 10 s after the faults is stuck", { stuck: 110 }, "violated"],
     ["a job is stuck for the last 40 s of a long run", { stuck: 600, until: 100_000_000 }, "violated"],
     ["every job of a long run takes 40 s", { millis: 40_000, until: 100_000_000 }, "holds"],
+    ["a slow job recurs", { slow: [0, 600], until: 100_000_000 }, "holds"],
+    ["a slow job recurs, and is then stuck", { slow: [0], stuck: 1100, until: 210_000_000 }, "violated"],
+    ["the user allows for a slow job", { slow: [600], options: minutes(1.5), until: 100_000_000 }, "holds"],
+    ["a job is stuck for longer than that", { stuck: 1100, options: minutes(1.5), until: 210_000_000 }, "violated"],
     ["a job keeps beginning again", { retried: 20 }, "violated"],
     ["a job takes longer than the user's deadline", { options: { recoversWithin: "200 millis" } }, "violated"],
   ])("if %s, with %o: %s", (_, pipeline, verdict) => {
