@@ -8,7 +8,7 @@ export const awkwardFolder = (name: string): string =>
   realpathSync(mkdtempSync(join(tmpdir(), `snowglobe ${name} (it's größer, +1 & 雪!) `)))
 
 /** Writes files, by their paths in `folder`. */
-export const writeFiles = (folder: string, files: Readonly<Record<string, string>>): void => {
+export const writeFiles = (folder: string, files: Readonly<Record<string, string | Uint8Array>>): void => {
   for (const [path, text] of Object.entries(files)) {
     mkdirSync(dirname(join(folder, path)), { recursive: true })
     writeFileSync(join(folder, path), text)

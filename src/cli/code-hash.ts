@@ -1,9 +1,10 @@
 /** A hash of the code that is known before the first run. sources.ts covers what only the runs reveal. */
 import { createHash } from "node:crypto"
-import { existsSync, readdirSync, readFileSync, realpathSync } from "node:fs"
+import { existsSync, readdirSync, realpathSync } from "node:fs"
 import { createRequire } from "node:module"
 import { join } from "node:path"
 import { fileURLToPath, pathToFileURL } from "node:url"
+import { decodeText, readBytes } from "#simulator/files"
 import { importedBy } from "./load/imports.ts"
 
 const root = fileURLToPath(new URL("../..", import.meta.url))
@@ -35,7 +36,7 @@ const fingerprintOf = (url: string): string => {
   if (!url.startsWith("file:")) return url
   const path = fileURLToPath(url)
   const manifest = manifestOf(path)
-  return manifest === undefined ? readFileSync(path, "utf8") : versionIn(manifest)
+  return manifest === undefined ? decodeText(readBytes(path)) : versionIn(manifest)
 }
 
 /** Hashes Snowglobe, its libraries, the `--load` files and the programs that they name into 12 hex digits. The paths of the files do not affect the hash. */
@@ -46,7 +47,7 @@ export const codeHash = (load: readonly string[]): string => {
   const loaded = load.flatMap((file) => importedBy(pathToFileURL(realpathSync(file)).href))
   const parts = [
     ...libraries.map((name) => versionIn(`${name}/package.json`)),
-    ...sources.map((name) => readFileSync(join(ownRoot, name), "utf8")),
+    ...sources.map((name) => decodeText(readBytes(join(ownRoot, name)))),
     ...[...new Set(loaded.map(fingerprintOf))].sort(),
   ]
   const hash = createHash("sha256")

@@ -6,12 +6,12 @@
 import { existsSync, mkdirSync, readdirSync } from "node:fs"
 import { join } from "node:path"
 import * as Result from "effect/Result"
+import { formatFileError } from "#simulator/files"
 import {
   allFaultsOf,
   checkOutput,
   exceedsLimits,
   formatFault,
-  formatFileError,
   type Input,
   noLimits,
   readSaved,

@@ -7,7 +7,7 @@ import { defineNodeSystem } from "#platform/node"
 import { awkwardFolder, writeFiles } from "../../support/folders.ts"
 import { callOnce } from "../network/simulate.ts"
 
-type Files = Readonly<Record<string, string>>
+type Files = Readonly<Record<string, string | Uint8Array>>
 
 /** Returns a function that writes a new project, and returns its folder. The projects are removed after the tests of the file. */
 export const projects = (): ((files: Files, name?: string) => string) => {

@@ -6,14 +6,15 @@ import { hash } from "node:crypto"
 import { existsSync, mkdirSync, readFileSync, statSync } from "node:fs"
 import { dirname } from "node:path"
 import * as Effect from "effect/Effect"
-import { checkOutput, formatFileError, writeFile } from "#simulator/run"
+import { formatFileError, readText } from "#simulator/files"
+import { checkOutput, writeFile } from "#simulator/run"
 import { quote } from "#simulator/text"
 import { writeState } from "../output/files.ts"
 import { accept, UsageError } from "../usage.ts"
 
 const listFile = ".snowglobe/graded.txt"
 
-const writtenHashes = (): readonly string[] => (existsSync(listFile) ? readFileSync(listFile, "utf8").split("\n") : [])
+const writtenHashes = (): readonly string[] => (existsSync(listFile) ? readText(listFile).split("\n") : [])
 
 const writing = <A>(path: string, write: () => A) =>
   Effect.try({

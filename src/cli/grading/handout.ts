@@ -1,17 +1,9 @@
 /** The handout of an exercise is its `check.ts` and the files that this imports. An answer is checked in a temporary copy of it, which has no solution. */
-import {
-  copyFileSync,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  realpathSync,
-  rmSync,
-  writeFileSync,
-} from "node:fs"
+import { copyFileSync, existsSync, mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { basename, dirname, join, relative, resolve, sep } from "node:path"
 import * as Effect from "effect/Effect"
+import { readSource } from "#simulator/files"
 import { commandLine, flag } from "#simulator/text"
 import { nearestTsconfig } from "../load/imports.ts"
 import { refuse, UsageError } from "../usage.ts"
@@ -52,7 +44,7 @@ export const handoutOf = Effect.fnUntraced(function* (path: string) {
   // Otherwise every submission would get the grade of the teacher's own answer.
   if (!files.includes(starter))
     return yield* refuse(`${join(path, "check.ts")} must import the answer from ./exercise.ts`)
-  return { name: basename(folder), folder, files, starter: readFileSync(starter, "utf8") } satisfies Handout
+  return { name: basename(folder), folder, files, starter: readSource(starter) } satisfies Handout
 })
 
 const commonFolder = (folder: string, files: readonly string[]): string =>

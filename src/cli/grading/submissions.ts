@@ -1,6 +1,7 @@
 /** Finds the students in a folder of submissions, and each student's answers among whatever else their folder has. */
-import { existsSync, readdirSync, readFileSync, statSync } from "node:fs"
+import { existsSync, readdirSync, statSync } from "node:fs"
 import { basename, dirname, join } from "node:path"
+import { decodeText, readBytes } from "#simulator/files"
 import type { Handout } from "./handout.ts"
 
 /** Archivers, editors and package managers leave these behind. */
@@ -31,7 +32,7 @@ export const filesNamed = (pattern: RegExp, folder: string, under = ""): readonl
     .flatMap((entry) => {
       const path = join(under, entry.name)
       if (entry.isDirectory()) return filesNamed(pattern, folder, path)
-      return entry.isFile() && pattern.test(entry.name) ? { path, text: readFileSync(join(folder, path), "utf8") } : []
+      return entry.isFile() && pattern.test(entry.name) ? { path, text: decodeText(readBytes(join(folder, path))) } : []
     })
 
 const declaredIn = (text: string, declaration: RegExp): readonly string[] =>

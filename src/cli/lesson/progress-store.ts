@@ -1,6 +1,6 @@
 /** The file with a student's progress. Several terminals share it, and no problem with it stops a lesson or goes unmentioned. */
 
-import { accessSync, constants, existsSync, mkdirSync, readFileSync, renameSync } from "node:fs"
+import { accessSync, constants, existsSync, mkdirSync, renameSync } from "node:fs"
 import * as Option from "effect/Option"
 import * as Schema from "effect/Schema"
 import {
@@ -13,7 +13,7 @@ import {
   textHashesOf,
   toSaved,
 } from "#lessons"
-import { formatFileError } from "#simulator/run"
+import { decodeText, formatFileError, readBytes } from "#simulator/files"
 import { writeState } from "../output/files.ts"
 
 /** Progress is saved below the working directory. */
@@ -64,7 +64,7 @@ export class ProgressStore {
   /** Reads the file. A damaged one is set aside, and its intact entries stay. */
   #read(): void {
     if (!existsSync(file)) return
-    const found = Option.map(decodeFile(readFileSync(file, "utf8")), Object.entries)
+    const found = Option.map(decodeFile(decodeText(readBytes(file))), Object.entries)
     const intact = Option.getOrElse(found, () => []).filter(([, entry]) => isSavedProgress(entry))
     this.#entries = new Map([...this.#entries, ...intact])
     if (Option.exists(found, (all) => all.length === intact.length)) return

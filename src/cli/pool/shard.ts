@@ -1,11 +1,11 @@
 /** A shard is a range of a search's runs. One machine runs it and writes the result to a file, which `merge` combines with the others. */
-import { readFileSync } from "node:fs"
 import * as Console from "effect/Console"
 import * as Effect from "effect/Effect"
 import * as Result from "effect/Result"
 import * as Schema from "effect/Schema"
 import { SweepAggregator, type SweepChunk, SweepResult } from "#search"
-import { canonicalJson, formatFileError, type Scenario, writeOutput } from "#simulator/run"
+import { formatFileError, readJson } from "#simulator/files"
+import { canonicalJson, type Scenario, writeOutput } from "#simulator/run"
 import { plural, quote } from "#simulator/text"
 import { codeHash } from "../code-hash.ts"
 import { exitCodes } from "../output/json.ts"
@@ -47,7 +47,7 @@ export const parseShard = (text: string): Result.Result<Pick<Shard, "nth" | "of"
   const [, nth, of] = (/^(\d{1,5})\/(\d{1,5})$/.exec(text) ?? []).map(Number)
   return nth !== undefined && of !== undefined && nth >= 1 && nth <= of && of <= maxShards
     ? Result.succeed({ nth, of })
-    : Result.fail(`--shard ${quote(text)} must be N/M with N from 1 to M, such as 3/8`)
+    : Result.fail(`--shard ${quote(text)} must be N/M with N from 1 to M and M up to ${maxShards}, such as 3/8`)
 }
 
 /** A shard's runs are contiguous, so that the first finding ends the merged search at the same run as in a single process. */
@@ -102,11 +102,11 @@ export const runShard = Effect.fnUntraced(function* (
 export const readShard = (path: string): Result.Result<Shard, string> => {
   const refuse = (what: string) => Result.fail(`cannot read ${quote(path)}: ${what}`)
   try {
-    return Result.match(Schema.decodeUnknownResult(ShardJson)(JSON.parse(readFileSync(path, "utf8"))), {
+    return Result.match(Schema.decodeUnknownResult(ShardJson)(readJson(path)), {
       onFailure: () => refuse("it is not a file from shake --shard of this version"),
       onSuccess: Result.succeed,
     })
   } catch (error) {
-    return refuse(error instanceof SyntaxError ? "it is not valid JSON, and may be truncated" : formatFileError(error))
+    return refuse(formatFileError(error))
   }
 }

@@ -8,7 +8,7 @@ import type { Scenario } from "#simulator/run"
 import { plural } from "#simulator/text"
 import { systems } from "#systems"
 import type { SlideContent } from "#ui"
-import { accept, find, parseDesignValue, readText, refuse } from "../usage.ts"
+import { accept, find, parseDesignValue, refuse, textOf } from "../usage.ts"
 import { toResult } from "./command-slides.ts"
 
 /** An audience reads far fewer lines, and a whole bundle would take seconds to highlight. */
@@ -21,7 +21,7 @@ export const parseCode = (text: string, folder: string): Result.Result<SlideCont
     const [, , file = "", first, last = first] = /^(["']?)(.*?)\1(?::(\d+)(?:[-–](\d+))?)?$/.exec(place) ?? []
     if (file === "")
       return yield* refuse("code needs a file; write, for example, `code chain.ts:10-24 | The tail reads`")
-    const all = (yield* readText(resolve(folder, file))).trimEnd().split(/\r?\n/)
+    const all = (yield* textOf(resolve(folder, file))).trimEnd().split("\n")
     const [from, to] = [Number(first ?? 1), Number(last ?? all.length)]
     if (from < 1 || from > to || to > all.length)
       return yield* refuse(`${file} has ${plural(all.length, "line")}, and no lines from ${from} to ${to}`)

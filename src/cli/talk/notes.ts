@@ -6,7 +6,7 @@ import { escapeControls } from "#simulator/text"
 import type { TalkStep } from "#ui"
 import { Styled } from "../output/console.ts"
 import { writeState } from "../output/files.ts"
-import { readText, refuse } from "../usage.ts"
+import { refuse, textOf } from "../usage.ts"
 
 /** A running talk writes its position to this file, which `--notes` reads. */
 const file = ".snowglobe/talk.json"
@@ -37,7 +37,7 @@ const formatNotes = ({ nth, of, line, note, next, since }: TalkPosition): string
 export const followNotes = Effect.gen(function* () {
   if (!existsSync(file)) return yield* refuse("no talk is running in this directory; start one with snowglobe present")
   for (;;) {
-    const now: TalkPosition = JSON.parse(yield* readText(file))
+    const now: TalkPosition = JSON.parse(yield* textOf(file))
     if (process.stdout.isTTY !== true) return yield* Console.log(formatNotes(now))
     yield* Console.log(new Styled(`\u001b[2J\u001b[H${escapeControls(formatNotes(now))}`))
     yield* Effect.sleep("500 millis")

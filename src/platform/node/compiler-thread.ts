@@ -5,12 +5,13 @@
  * An ES module takes two passes. The first removes types, and prints imports and exports in a fixed form. The second replaces each
  * imported name by a property of its module, such as `__import0.readFile`, which keeps the binding live.
  */
-import { existsSync, readFileSync } from "node:fs"
+import { existsSync } from "node:fs"
 import { createRequire } from "node:module"
 import { dirname, extname } from "node:path"
 import { type MessagePort, workerData } from "node:worker_threads"
 import { type BuildFailure, build, type Loader, type PluginBuild, type ResolveResult, stop, transform } from "esbuild"
 import { parseTsconfig, type TsConfigJson } from "get-tsconfig"
+import { readSource } from "#simulator/files"
 import { assignmentsIn, attempt, dynamicImport, isInPackage, tsconfigOf } from "./source-files.ts"
 
 /** An `import` or `export … from` statement. */
@@ -73,7 +74,7 @@ const emitsMetadata = (file: string, derived: readonly string[] = []): boolean |
   const resolved = attempt(() => parseTsconfig(file))
   if (resolved !== undefined) return resolved.compilerOptions?.emitDecoratorMetadata
   // That parser throws if a base is not installed, but esbuild compiles the program with the other files.
-  const own = attempt(() => parseJsonc(readFileSync(file, "utf8"))) as TsConfigJson | undefined
+  const own = attempt(() => parseJsonc(readSource(file))) as TsConfigJson | undefined
   const { resolve } = createRequire(file)
   const inherited = [own?.extends ?? []]
     .flat()
@@ -105,6 +106,8 @@ const firstPass = async (file: string, source: string, format: "esm" | "cjs", is
   if (!isOnHost) return (await transform(contents, { ...options, loader, sourcefile: "source" })).code
   // Only a build reads tsconfig.json, and follows the file's own source map.
   const [resolveDir, tsconfig] = [dirname(file), isInPackage(file) ? undefined : tsconfigOf(file)]
+  // For a file that it cannot decode, esbuild would name no cause.
+  if (tsconfig) readSource(tsconfig)
   const { outputFiles } = await build({
     ...options,
     ...(tsconfig && { tsconfig }),

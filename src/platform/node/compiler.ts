@@ -34,8 +34,10 @@ const timeoutSeconds = 120
 const startThread = () => {
   const { port1, port2: port } = new MessageChannel()
   const responses = new Int32Array(new SharedArrayBuffer(4))
-  const file = new URL(import.meta.url.endsWith(".ts") ? "compiler-thread.ts" : "compiler-thread.js", import.meta.url)
-  new Worker(file, { workerData: { port, responses }, transferList: [port], execArgv: [], env: {} }).unref()
+  const isSource = import.meta.url.endsWith(".ts")
+  const execArgv = isSource ? ["--conditions=snowglobe-source"] : []
+  const file = new URL(isSource ? "compiler-thread.ts" : "compiler-thread.js", import.meta.url)
+  new Worker(file, { workerData: { port, responses }, transferList: [port], execArgv, env: {} }).unref()
   return <Name extends keyof Methods>(method: Name, ...args: Parameters<Methods[Name]>): Response<Name> => {
     const before = Atomics.load(responses, 0)
     port1.postMessage([method, args])

@@ -6,7 +6,7 @@ import { posix } from "node:path"
 import { Directory, Inode } from "#simulator/world"
 import type { OperatingSystem } from "./os.ts"
 import { packageFoldersOf } from "./posix.ts"
-import type { CompiledModule, ModuleFiles, Project } from "./project.ts"
+import { type CompiledModule, type ModuleFiles, type Project, sourceOf } from "./project.ts"
 import { changeAt, reach } from "./project-files.ts"
 import type { Manifest } from "./source-files.ts"
 
@@ -47,8 +47,6 @@ const mapped = (map: unknown, key: string, how: How): string | null | undefined 
   }
   return undefined
 }
-
-const textOf = (file: Inode): string => new TextDecoder().decode(file.cached())
 
 /** The files of one process. Loading a module takes no time, and has no entry in the trace. */
 export class DiskModules implements ModuleFiles {
@@ -134,7 +132,7 @@ export class DiskModules implements ModuleFiles {
 
   #manifestIn(folder: string): Manifest | undefined {
     const file = this.#fileAt(`${folder}/package.json`)
-    return file && JSON.parse(textOf(file))
+    return file && JSON.parse(sourceOf(file.cached(), `${folder}/package.json`))
   }
 
   /** The nearest folder with a package.json, and that file's contents. */
@@ -147,7 +145,7 @@ export class DiskModules implements ModuleFiles {
   source(path: string): string {
     const file = changeAt(this.#root, path)
     if (file === "none") return this.#project.source(path)
-    if (file instanceof Inode) return textOf(file)
+    if (file instanceof Inode) return sourceOf(file.cached(), path)
     throw Object.assign(new Error(`ENOENT: no such file or directory, open '${path}'`), { code: "ENOENT", path })
   }
 

@@ -3,6 +3,7 @@ import { realpathSync, statSync } from "node:fs"
 import { createRequire, SourceMap } from "node:module"
 import { dirname, posix, resolve } from "node:path"
 import { fileURLToPath, pathToFileURL } from "node:url"
+import { decodeSource, formatFileError } from "#simulator/files"
 import { addProgramFile, addSourceMap, outsideSandbox } from "#simulator/world"
 import { compile, compiler, type ModuleWrapper, processScope } from "./compiler.ts"
 import type { ModuleInterface } from "./compiler-thread.ts"
@@ -54,6 +55,15 @@ export type CompiledModule = CommonJs | EsModule
 /** An error in a program's source. `site` is its path, with a line and a column if they are known. */
 export const sourceError = (Type: ErrorConstructor, text: string, site: string, code?: string): Error =>
   Object.assign(new Type(`${text} at ${site}`), { site }, code && { code })
+
+/** The text of a module. As in Node, one that cannot be decoded has a syntax error. */
+export const sourceOf = (bytes: Uint8Array, path: string): string => {
+  try {
+    return decodeSource(bytes)
+  } catch (error) {
+    throw sourceError(SyntaxError, formatFileError(error), path)
+  }
+}
 
 const remember = <Key, Value>(known: Map<Key, Value>, key: Key, compute: () => Value): Value => {
   if (!known.has(key)) known.set(key, outsideSandbox(compute))
@@ -130,11 +140,7 @@ export class Project {
   }
 
   source(path: string): string {
-    return remember(this.#sources, path, () =>
-      readHostFile(this.onHost(path), path)
-        .toString()
-        .replace(/^\uFEFF/, ""),
-    )
+    return remember(this.#sources, path, () => sourceOf(readHostFile(this.onHost(path), path), path))
   }
 
   /**

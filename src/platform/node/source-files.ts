@@ -1,7 +1,8 @@
-/** How the files of a program on the host are named and classified. The compiler's thread imports this file, so it imports only Node. */
-import { existsSync, readFileSync } from "node:fs"
+/** How the files of a program on the host are named and classified. The compiler's thread imports this file, so it imports only Node and the reader of files. */
+import { existsSync } from "node:fs"
 import { dirname, extname, isAbsolute, join, posix, relative, sep } from "node:path"
 import { compileFunction } from "node:vm"
+import { ContentError, readSource } from "#simulator/files"
 
 /** The result of a call, or undefined if it throws. */
 export const attempt = <A>(call: () => A): A | undefined => {
@@ -59,13 +60,20 @@ export interface Manifest {
   readonly sideEffects?: unknown
 }
 
+const parseManifest = (path: string): Manifest => {
+  const text = readSource(path)
+  const manifest = attempt(() => JSON.parse(text))
+  if (manifest === undefined) throw new ContentError(`cannot read ${path}: it is not valid JSON`)
+  return manifest
+}
+
 const manifests = new Map<string, Manifest>()
 
 /** The nearest package.json above a file. */
 export const manifestOf = (file: string): Manifest => {
   const [folder, parent] = [dirname(file), dirname(dirname(file))]
   const read = (path: string): Manifest => {
-    if (existsSync(path)) return JSON.parse(readFileSync(path, "utf8"))
+    if (existsSync(path)) return parseManifest(path)
     return parent === folder ? {} : manifestOf(folder)
   }
   const manifest = manifests.get(folder) ?? read(join(folder, "package.json"))

@@ -21,7 +21,9 @@ const tokens = new RegExp(
 )
 
 /** Separates the SQL of a script from its data and from the commands of `psql` that dumps contain. Lines keep their numbers. */
-export const scriptOf = (text: string): Script => {
+export const scriptOf = (given: string): Script => {
+  // The user's code has decoded the file, and Node keeps a byte order mark, which psql skips.
+  const text = given.replace(/^\uFEFF/, "")
   const isDump = /^-- PostgreSQL database (?:cluster )?dump|^\\restrict /m.test(text)
   const copies: string[] = []
   const sql = text.replace(tokens, (token: string, ...rest: unknown[]) => {

@@ -6,6 +6,7 @@ import { ChildProcess } from "node:child_process"
 import fs from "node:fs"
 import { dirname, join } from "node:path"
 import { parseEnv } from "node:util"
+import { decodeText, readBytes } from "#simulator/files"
 import { isEnvFile } from "#simulator/kit"
 import { attempt } from "../node/source-files.ts"
 import { intercept } from "./fixed-globals.ts"
@@ -39,7 +40,7 @@ const foldersAbove = (folder: string): readonly string[] =>
 const variablesOfFiles = (folders: readonly string[]): readonly Variable[] =>
   [...new Set(folders)]
     .flatMap((folder) => [...envFilesIn(folder, 4), ...foldersAbove(folder).flatMap((each) => envFilesIn(each, 0))])
-    .flatMap((file) => Object.entries(attempt(() => parseEnv(fs.readFileSync(file, "utf8"))) ?? {}) as Variable[])
+    .flatMap((file) => Object.entries(attempt(() => parseEnv(decodeText(readBytes(file)))) ?? {}) as Variable[])
 
 /** The parameters of a URL that select a schema, and no server. */
 const schemaParameters = /(?<=[?&])(?:schema|currentSchema|search_path|options)=[^&]*/g

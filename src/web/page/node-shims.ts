@@ -113,13 +113,13 @@ export const Buffer = {
 const refused = (): never => {
   throw new Error("a saved page has no file system")
 }
-export const [inflateRawSync, readFileSync, writeFileSync, openSync, closeSync, fstatSync, mkdirSync, readdirSync] =
+export const [inflateRawSync, readFileSync, writeFileSync, openSync, closeSync, readSync, mkdirSync, readdirSync] =
   Array<typeof refused>(8).fill(refused)
 export const [existsSync, realpathSync, rmSync, statSync] = Array<typeof refused>(4).fill(refused)
 export const [accessSync, lstatSync, readlinkSync, dirname, resolve, sync] = Array<typeof refused>(6).fill(refused)
 export const [join, basename, relative, fileURLToPath, pathToFileURL, serialize, spawnSync] =
   Array<typeof refused>(7).fill(refused)
-export const [parseEnv, createHash] = [refused, refused]
+export const [parseEnv, createHash, isUtf8, legacyHookDecode] = Array<typeof refused>(4).fill(refused)
 export const constants = {}
 export const promiseHooks = { createHook: () => () => {} }
 export const createRequire = () => () => ({})

@@ -1,8 +1,9 @@
 /** Finds the secrets that a user's system can have received. Its definition may have read any env file of the project, in any way. */
-import { readdirSync, readFileSync, statSync } from "node:fs"
+import { readdirSync, statSync } from "node:fs"
 import { dirname, join, resolve } from "node:path"
 import { parseEnv } from "node:util"
 import * as Result from "effect/Result"
+import { decodeText, readBytes } from "#simulator/files"
 import { isEnvFile, noteEnvironment, noteVariables } from "#simulator/text"
 import type { Scenario, ScenarioSetup } from "../scenario/scenario.ts"
 
@@ -27,7 +28,7 @@ const noteFolder = (folder: string, depth: number): void => {
     } else if (isEnvFile(name) && !template.test(name)) {
       const file = join(folder, name)
       // Reading a pipe would block.
-      noteVariables(attempt(() => (statSync(file).isFile() ? parseEnv(readFileSync(file, "utf8")) : {})) ?? {})
+      noteVariables(attempt(() => (statSync(file).isFile() ? parseEnv(decodeText(readBytes(file))) : {})) ?? {})
     }
   }
 }

@@ -1,9 +1,10 @@
 /** Saves an input as a file, and reads it again. Like a token, a file is untrusted. */
-import { closeSync, constants, fstatSync, openSync, readFileSync } from "node:fs"
+import { statSync } from "node:fs"
 import * as Result from "effect/Result"
+import { formatFileError, readJson } from "#simulator/files"
 import { quote, secretIn } from "#simulator/text"
 import { type Input, inputFormat, versions } from "./input.ts"
-import { formatFileError, maxFileBytes, writeOutput } from "./output-files.ts"
+import { writeOutput } from "./output-files.ts"
 import { canonicalJson, decodeInput, decodeOrigin, type SavedInput } from "./token.ts"
 
 /** Why no token, file or page may store an input, if so. */
@@ -31,40 +32,25 @@ export const saveInput = (
 /** Reads an input that `saveInput` wrote. Fails with a one-line error. */
 export const readSaved = (path: string): Result.Result<SavedInput, string> => {
   const refuse = (what: string) => Result.fail(`cannot read ${quote(path)}: ${what}`)
-  let text: string
+  let value: unknown
   try {
-    // Without O_NONBLOCK, opening a pipe would block until it has a writer.
-    const file = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK)
-    try {
-      const stat = fstatSync(file)
-      if (!stat.isFile()) return refuse(stat.isDirectory() ? "it is a directory" : "it is not a file")
-      if (stat.size > maxFileBytes) return refuse(`it has ${stat.size} bytes, but the limit is ${maxFileBytes}`)
-      text = readFileSync(file, "utf8")
-    } finally {
-      closeSync(file)
-    }
+    // Opening a pipe would block until it has a writer.
+    const stat = statSync(path)
+    if (!stat.isFile()) return refuse(stat.isDirectory() ? "it is a directory" : "it is not a file")
+    value = readJson(path)
   } catch (error) {
     return refuse(formatFileError(error))
   }
-  try {
-    const value: unknown = JSON.parse(text)
-    const { format, digest } = (value ?? {}) as { readonly format?: unknown; readonly digest?: unknown }
-    if (format === undefined) return refuse("it is not a file from --save")
-    if (typeof format === "number" && format !== inputFormat) {
-      return refuse(`it has format ${format}, but this version reads ${inputFormat}`)
-    }
-    const known = typeof digest === "string" && /^[0-9a-f]{8}$/.test(digest)
-    return Result.match(decodeInput(value), {
-      onFailure: refuse,
-      onSuccess: (input) => {
-        if (!known) return refuse("its digest must be 8 hex digits")
-        const origin = decodeOrigin(value)
-        return Result.isSuccess(origin)
-          ? Result.succeed({ input, digest, ...origin.success })
-          : refuse("its versions or invariant field is invalid")
-      },
-    })
-  } catch (error) {
-    return refuse(error instanceof SyntaxError ? "it is not JSON" : "it is not a file from --save")
-  }
+  const { format, digest, swept } = (value ?? {}) as Readonly<Record<string, unknown>>
+  if (format === undefined) return refuse("it is not a file from --save")
+  if (swept !== undefined) return refuse("it is a file from shake --shard; pass all shards to snowglobe merge")
+  if (typeof format === "number" && format !== inputFormat)
+    return refuse(`it has format ${format}, but this version reads ${inputFormat}`)
+  const input = decodeInput(value)
+  if (Result.isFailure(input)) return refuse(input.failure)
+  if (typeof digest !== "string" || !/^[0-9a-f]{8}$/.test(digest)) return refuse("its digest must be 8 hex digits")
+  const origin = decodeOrigin(value)
+  return Result.isSuccess(origin)
+    ? Result.succeed({ input: input.success, digest, ...origin.success })
+    : refuse("its versions or invariant field is invalid")
 }

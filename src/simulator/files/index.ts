@@ -1,0 +1,5 @@
+/** Reads the files of the host as text. It imports no other layer, so every layer and thread can use it. */
+
+export { ContentError, formatFileError } from "./errors.ts"
+export { readJson } from "./json.ts"
+export { decodeSource, decodeText, maxFileBytes, readBytes, readSource, readText } from "./text.ts"
