@@ -65,7 +65,8 @@ describe("without a terminal", () => {
   })
 
   it.each([
-    [0, "b", "isolate:n1@880+60", "c"],
+    [0, "ba", "isolate:n1@880+60", "c"],
+    [2, "b", "isolate:n1@880+60", "c"],
     [1, "a", "isolate:n1@880+60", "c"],
     [1, "b", "pause:n1@0+1", "c"],
     [1, "b", "isolate:n1@880+60", "a"],
