@@ -102,6 +102,26 @@ describe("the home screen", () => {
     expect(runOf(press(navigator, "enter")).session.run.input).toEqual(failover.script(7))
   })
 
+  it("follows a loaded course, and offers no other lesson", () => {
+    const own = [...(everything.lessons ?? []).slice(-1), ...lessons.slice(5, 6), ...lessons.slice(3, 4)]
+    const navigator = open("lessons", { ...everything, course: { title: "Week 1", lessons: own }, lessons: own })
+    const { home } = navigator
+    const { groups, rows } = home.scene()
+    expect(rows.map(({ label }) => label)).toEqual(own.map(({ title }, nth) => `${nth + 1}. ${title}`))
+    const offered = groups.flat().flatMap((section) => section.rows.filter(({ kind }) => kind === "learn"))
+    expect(new Set(offered.map(({ name }) => name))).toEqual(new Set(own.map(({ name }) => name)))
+    expect(own.map((lesson) => home.rowAfter({ _tag: "lesson", lesson })?.label)).toEqual([
+      own[1]?.title,
+      own[2]?.title,
+      undefined,
+    ])
+  })
+
+  it("offers no built-in scenario after a loaded one", () => {
+    const scenario = everything.scenarios?.find(({ name }) => name === "turnstile/storm") ?? expect.fail()
+    expect(open("lessons", everything).home.rowAfter({ _tag: "run", scenario, session: {} })).toBeUndefined()
+  })
+
   it("finds rows by their words, and Esc returns to the row before the filter", () => {
     const navigator = press(open("lessons"), "4", "down")
     const before = rowOf(navigator)

@@ -106,6 +106,13 @@ describe.skipIf(chromium === undefined)("on a phone", () => {
         "s",
       ),
     )
+    await page.evaluate(
+      "{ const create = URL.createObjectURL; URL.createObjectURL = (blob) => create((window.saved = blob)) }",
+    )
+    await touch(page, "d")
+    expect(await page.evaluate("saved.text()")).toMatch(
+      new RegExp(`^npx snowglobe lesson ${lesson.name} --answers .* --repair ${right} --first-repair ${wrong}$`, "m"),
+    )
     expect(page.problems()).toEqual([])
   })
 })

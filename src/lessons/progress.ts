@@ -56,17 +56,28 @@ export const formatStepName = (step: LessonStep): string => `${lessonSteps.index
 export const lettersOf = (options: readonly unknown[]): readonly string[] => options.map((_, nth) => letterOf(nth))
 
 /** Whether the submitted answers and repair exist in the lesson. */
-export const isValidSubmission = ({ questions, repairs }: Lesson, { answers = "", repair }: Submission): boolean =>
+export const isValidSubmission = (
+  { questions, repairs }: Lesson,
+  { answers = "", repair, firstRepair }: Submission,
+): boolean =>
   answers.length <= questions.length &&
   [...answers].every((letter, nth) => questions[nth]?.answers[indexOfLetter(letter)] !== undefined) &&
-  (repair === undefined || repairs[indexOfLetter(repair)] !== undefined)
+  [repair, firstRepair].every((letter) => letter === undefined || repairs[indexOfLetter(letter)] !== undefined)
 
 /** The command line that grades a submission again, which a student can hand in. */
-export const submissionCommand = ({ name }: Lesson, { solution, repair, ...given }: Submission): string =>
+export const submissionCommand = ({ name }: Lesson, { solution, repair, firstRepair, ...given }: Submission): string =>
   commandLine([
     "lesson",
     name,
     ...flag("answers", leadingAnswers(given) || undefined),
     ...flag(/^[a-z]+$/.test(solution ?? "") ? "picks" : "faults", solution),
     ...flag("repair", repair),
+    ...flag("first-repair", firstRepair === repair ? undefined : firstRepair),
   ])
+
+export const hasAnswers = ({ answers, solution, repair }: Submission): boolean =>
+  (answers ?? solution ?? repair) !== undefined
+
+/** The text file in which a student hands in that command. */
+export const formatHandIn = (command: string): string =>
+  `# Hand in this file. The command has your answers, and checks them.\n${command}\n`

@@ -65,14 +65,15 @@ export function* resultInSlices(runner: LessonRunner, lesson: Lesson, given: Sub
   }
 }
 
-/** The number of right parts, as in `3 of 4 right`. A corrected repair is counted apart, because the first try shows which ones pass. */
-export const formatTally = ({ questions, challenge, repair }: LessonResult): string => {
+/** How many parts are right. A corrected repair does not count, because the first try shows which ones pass. */
+export const countRight = ({ questions, challenge, repair }: LessonResult): readonly [right: number, all: number] => {
   const parts = [...questions, challenge, repair]
-  const right = parts.filter(({ isRight }) => isRight).length
-  return repair.isCorrected
-    ? `${right - 1} of ${parts.length} right, and 1 on a later try`
-    : `${right} of ${parts.length} right`
+  return [parts.filter(({ isRight }) => isRight).length - (repair.isCorrected ? 1 : 0), parts.length]
 }
+
+/** The number of right parts, as in `3 of 4 right`. */
+export const formatTally = (result: LessonResult): string =>
+  `${countRight(result).join(" of ")} right${result.repair.isCorrected ? ", and 1 on a later try" : ""}`
 
 const quoted = (options: readonly { readonly text: string }[], letter: string): string => {
   const option = options[indexOfLetter(letter)]

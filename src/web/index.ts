@@ -9,12 +9,21 @@ import { type PageScript, scriptFor } from "./page/bundle.ts"
 import { type DemoExport, type LessonExport, renderDemo, renderLessonPage, renderRunPage } from "./page/html.ts"
 import type { RunExport } from "./summary.ts"
 
-export { boardAt, type LessonExport } from "./page/html.ts"
+export {
+  aboutLessons,
+  lessonTiles,
+  linksOfLesson,
+  placeInCourse,
+  renderCourseIndex,
+  renderIndex,
+  tile,
+  tileRules,
+} from "./course/pages.ts"
+export { homePath, hrefOf, lessonPath, linkOf, type SiteFile } from "./course/paths.ts"
+export type { LessonExport } from "./page/html.ts"
 export type { SiteLinks } from "./page/layout.ts"
 export { type HtmlDocument, renderDocument } from "./page/shell.ts"
-export { progressKeyPrefix } from "./page/stored-progress.ts"
 export { readCss } from "./styles/sheets.ts"
-export { renderBoard, viewBoxOf } from "./svg/board.ts"
 export { escapeXml } from "./svg/xml.ts"
 
 /** Receives the user's files that a page would contain. It may return a reason not to build the page. */

@@ -4,6 +4,8 @@ import { tmpdir } from "node:os"
 import { dirname, join } from "node:path"
 import { fileURLToPath } from "node:url"
 import { afterAll, beforeAll, expect, it } from "vitest"
+import { lessons, noProgress, type Submission } from "#lessons"
+import { ProgressStore } from "../../../src/cli/lesson/progress-store.ts"
 import { read } from "../../tools/docs/sections.ts"
 import { runCli, runCliJson } from "../run-cli.ts"
 
@@ -109,6 +111,31 @@ it("writes Gradescope's results for one submission, and replaces its own file", 
     score: 2,
     tests: [{ name: "async-replication", score: 2, max_score: 3, output: expect.stringContaining("✗ Question") }],
   })
+})
+
+it("grades the file that a student saves from the terminal, and gives no points for a corrected fix", async () => {
+  write({ "lessons.ts": readFileSync("homework.ts", "utf8").replace(/.*exercise:.*\n/g, ""), "class/di/notes": "" })
+  const save = ["lesson", "async-replication", "--save", "class/di/async-replication.txt"]
+  expect(await runCli(...save)).toMatchObject({ code: 3, err: [expect.stringContaining("no answers are saved")] })
+  const taken = lessons.find(({ name }) => name === "async-replication") ?? expect.fail()
+  const gradeOf = async (given: Submission) => {
+    new ProgressStore().keep(taken, { ...noProgress, ...given })
+    expect(await runCli(...save)).toMatchObject({ code: 0 })
+    return (await runCliJson("grade", "lessons.ts", "class")).json.students
+  }
+  expect(await gradeOf({ answers: "b" })).toMatchObject([{ points: 1 }])
+  const all = { answers: "b", solution: "isolate:n1@2s+1300ms", repair: "a" }
+  expect(await gradeOf({ ...all, firstRepair: "a" })).toMatchObject([{ points: 3 }])
+  expect(await gradeOf({ ...all, firstRepair: "c" })).toMatchObject([
+    { points: 2, parts: [{ reason: "2 of 3 right, and 1 on a later try" }] },
+  ])
+  const [, command = ""] = /^npx snowglobe (.*)/m.exec(readFileSync(save[3] ?? "", "utf8")) ?? []
+  expect(await runCli(...command.split(" "))).toMatchObject({ code: 1 })
+})
+
+it("the tutorial's course has its own numbers", async () => {
+  const { out } = await runCli("lesson", "--load", "course.ts")
+  expect(out).toMatch(/^Replication\n +1 async-replication .*\n +2 split-brain .*$/)
 })
 
 it("refuses a broken exercise, instead of failing the class", async () => {

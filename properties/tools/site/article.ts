@@ -1,7 +1,7 @@
 /** The frame and the typography of the site's pages of text. */
-import { type HtmlDocument, readCss, renderDocument } from "#web"
+import { type HtmlDocument, readCss, renderDocument, type SiteFile } from "#web"
 import { guideNavigationOf } from "./guide.ts"
-import { navigationOf, type SiteFile } from "./paths.ts"
+import { navigationOf } from "./paths.ts"
 
 const articleRules = readCss(new URL("article.css", import.meta.url))
 

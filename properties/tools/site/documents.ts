@@ -2,9 +2,9 @@
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs"
 import { posix } from "node:path"
 import { Marked, Renderer } from "marked"
-import { escapeXml, readCss } from "#web"
+import { escapeXml, hrefOf, linkOf, readCss, type SiteFile } from "#web"
 import { articleOf } from "./article.ts"
-import { documentPath, hrefOf, inProject, linkOf, type SiteFile, scenarioPath } from "./paths.ts"
+import { documentPath, inProject, scenarioPath } from "./paths.ts"
 
 /** Adds a file of the project to the site, and returns the path of its page. */
 type Include = (file: string) => string

@@ -1,8 +1,8 @@
 /** The parts of the guide, as its index lists them, and the navigation between their pages. */
 import { readFileSync } from "node:fs"
 import { posix } from "node:path"
-import { escapeXml } from "#web"
-import { documentPath, inProject, linkOf } from "./paths.ts"
+import { escapeXml, linkOf } from "#web"
+import { documentPath, inProject } from "./paths.ts"
 
 export const guideIndex = "demos/guide/README.md"
 

@@ -1,48 +1,26 @@
 /** The 2 index pages of the site: the home page with the syllabus, and the scenarios by topic. */
 import * as Result from "effect/Result"
 import { type Chapter, chapters, type Lesson, LessonRunner, lessons } from "#lessons"
-import { findByName, parseTime, type Scenario } from "#simulator/run"
+import { findByName, type Scenario } from "#simulator/run"
 import { folderOf, scenarios, topics } from "#systems"
-import { boardAt, escapeXml, exportDemo, readCss, renderBoard, renderDocument, viewBoxOf } from "#web"
-import { articleOf } from "./article.ts"
 import {
-  documentPath,
+  aboutLessons,
+  escapeXml,
+  exportDemo,
   homePath,
   hrefOf,
-  lessonPath,
+  lessonTiles,
   linkOf,
-  navigationOf,
+  renderIndex,
   type SiteFile,
-  scenarioPath,
-  scenariosPath,
-} from "./paths.ts"
-import { progressScript } from "./progress.ts"
-import { teasers } from "./teasers.ts"
-
-const tileRules = readCss(new URL("indexes.css", import.meta.url))
-
-/** A link in the form of a box. `more` and `attributes` are HTML. */
-const tile = (href: string, title: string, text: string, more: string, attributes = ""): string =>
-  `<a href="${escapeXml(href)}"${attributes}><b>${escapeXml(title)}</b><span>${escapeXml(text)}</span>${more}</a>`
+  tile,
+  tileRules,
+} from "#web"
+import { articleOf } from "./article.ts"
+import { documentPath, navigationOf, scenarioPath, scenariosPath } from "./paths.ts"
 
 /** The chapter of the site that explains the system of a scenario. */
 export const readmeOf = (scenario: string): string => `src/systems/${folderOf(scenario)}/README.md`
-
-/** The board of a lesson at the time of its first question. */
-const thumbnailOf = (lesson: Lesson): string => {
-  const { scenario, input } = new LessonRunner(scenarios).input(lesson, {})
-  const board = boardAt(scenario, input, (parseTime(lesson.questions[0]?.at ?? "") ?? 1) - 1, [66, 20])
-  return `<svg class="board" aria-hidden="true" viewBox="${viewBoxOf(board)}">${renderBoard(board.marks)}</svg>`
-}
-
-const lessonTile = (lesson: Lesson): string =>
-  tile(
-    hrefOf(homePath, lessonPath(lesson)),
-    `${lessons.indexOf(lesson) + 1}. ${lesson.title}`,
-    teasers[lesson.name] ?? "",
-    `${thumbnailOf(lesson)}<span class="small">${escapeXml(Object.keys(lesson.concepts).join(" · "))}</span><span class="progress"></span>`,
-    ` data-lesson="${escapeXml(lesson.name)}"`,
-  )
 
 const chapterSection = ({ title, book, lectures, lessons: own }: Chapter): string => {
   const systems = [...new Set(own.map(({ scenario }) => readmeOf(scenario)))].map((readme) =>
@@ -53,7 +31,7 @@ const chapterSection = ({ title, book, lectures, lessons: own }: Chapter): strin
     "MIT 6.5840": lectures && escapeXml(lectures),
     Systems: systems.join(", "),
   }).flatMap(([label, html]) => (html === undefined ? [] : `<p class="small"><b>${label}:</b> ${html}</p>`))
-  return `<section class="chapter"><div><h3>${escapeXml(title)}</h3>${rows.join("")}</div><div class="tiles">${own.map(lessonTile).join("")}</div></section>`
+  return `<section class="chapter"><div><h3>${escapeXml(title)}</h3>${rows.join("")}</div>${lessonTiles(new LessonRunner(scenarios), lessons, own)}</section>`
 }
 
 /** The home page: a running cluster whose primary the reader can crash, and then the lessons in `included` by chapter. */
@@ -61,8 +39,6 @@ export const homePage = async (included: readonly Lesson[]): Promise<SiteFile> =
   const taught = chapters
     .map((chapter) => ({ ...chapter, lessons: chapter.lessons.filter((each) => included.includes(each)) }))
     .filter((chapter) => chapter.lessons.length > 0)
-  const description =
-    "Each lesson runs a simulated cluster in your browser. You predict what it does, break it yourself, and choose a fix."
   const demo = await exportDemo({
     scenario: findByName(scenarios, "replication/lost-write") as Scenario,
     headline: {
@@ -77,17 +53,18 @@ export const homePage = async (included: readonly Lesson[]): Promise<SiteFile> =
     loopsAt: 6_000_000,
   })
   const { rules, main, scripts } = Result.getOrThrowWith(demo, (why) => new Error(`${homePath}: ${why}`))
-  const contents = renderDocument({
-    title: "Snowglobe: a course on distributed systems",
-    description,
-    rules: `${rules}${tileRules}`,
-    scripts: `${scripts}${progressScript}`,
-    main: `${main}<div id="course"><h2>A course on distributed systems</h2>
-<p>${description} You need to install nothing, and the pages also work offline.</p>
-<p id="progress"></p>
-<p class="small">Each chapter names the matching parts of a book, <cite>Designing Data-Intensive Applications</cite> by Martin Kleppmann (first edition), and of the course MIT 6.5840. Lecturers can start with the ${linkOf(homePath, documentPath("demos/guide/teaching.md"), "teaching guide")}.</p>
-${taught.map(chapterSection).join("\n")}</div>`,
-  })
+  const title = "Snowglobe: a course on distributed systems"
+  const contents = renderIndex(
+    {
+      title,
+      description: aboutLessons,
+      rules,
+      scripts,
+      main: `${main}<h2 id="course">A course on distributed systems</h2>`,
+    },
+    `<p class="small">Each chapter names the matching parts of a book, <cite>Designing Data-Intensive Applications</cite> by Martin Kleppmann (first edition), and of the course MIT 6.5840. Lecturers can start with the ${linkOf(homePath, documentPath("demos/guide/teaching.md"), "teaching guide")}.</p>
+${taught.map(chapterSection).join("\n")}`,
+  )
   return { path: homePath, contents }
 }
 
@@ -144,7 +121,7 @@ export const scenariosPage = (entries: readonly ScenarioEntry[]): SiteFile => {
   return articleOf(scenariosPath, {
     title: "Scenarios",
     description,
-    rules: tileRules,
+    rules: tileRules(),
     isWide: true,
     main: `<h1>Scenarios</h1><p>${description}</p>
 <nav aria-label="Topics"><ul>${contents.join("")}</ul></nav>

@@ -5,19 +5,10 @@ import { cardOfPass, formatReport, invariantToExplain, reportOf } from "#search/
 import { run, type Scenario } from "#simulator/run"
 import { scenarios } from "#systems"
 import { viewLines } from "#ui/diagrams"
-import { exportLesson, exportRun, type SiteLinks } from "#web"
+import { exportLesson, exportRun, hrefOf, lessonPath, linkOf, linksOfLesson, type SiteFile, type SiteLinks } from "#web"
 import { documentsFrom } from "./documents.ts"
 import { homePage, readmeOf, type ScenarioEntry, scenariosPage } from "./indexes.ts"
-import {
-  documentPath,
-  hrefOf,
-  lessonPath,
-  linkOf,
-  mainDocuments,
-  navigationOf,
-  type SiteFile,
-  scenarioPath,
-} from "./paths.ts"
+import { documentPath, mainDocuments, navigationOf, scenarioPath } from "./paths.ts"
 
 const orThrow = (path: string, page: Result.Result<string, string>): string =>
   Result.getOrThrowWith(page, (why) => new Error(`${path}: ${why}`))
@@ -39,17 +30,16 @@ const linksOf = (
 const lessonPage = async (lesson: Lesson, next: Lesson | undefined, played: ReadonlySet<string>): Promise<SiteFile> => {
   const { scenario, file } = lesson
   const path = lessonPath(lesson)
+  const site = linksOf(path, scenario, [
+    ...(played.has(scenario) ? [[scenarioPath(scenario), `The scenario ${scenario}`] as const] : []),
+    ...(file === undefined ? [] : [[documentPath(file), `The code in ${file}`] as const]),
+  ])
   const page = await exportLesson({
     lesson,
     number: lessons.indexOf(lesson) + 1,
     runner: new LessonRunner(scenarios),
     load: [],
-    site: linksOf(path, scenario, [
-      ...(next === undefined ? [] : [[lessonPath(next), `Next lesson: ${next.title}`] as const]),
-      ...(played.has(scenario) ? [[scenarioPath(scenario), `The scenario ${scenario}`] as const] : []),
-      ...(file === undefined ? [] : [[documentPath(file), `The code in ${file}`] as const]),
-    ]),
-    next: next && hrefOf(path, lessonPath(next)),
+    ...linksOfLesson(lesson, next, site),
     code: file && hrefOf(path, documentPath(file)),
   })
   return { path, contents: orThrow(path, page) }

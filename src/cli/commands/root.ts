@@ -12,7 +12,7 @@ import { cardOf, formatCard } from "#search/report"
 import { parseFaults, type RunResult, run } from "#simulator/run"
 import { commandLine, flag, launcher } from "#simulator/text"
 import * as flags from "../flags.ts"
-import { knownScenarios } from "../load/catalogue.ts"
+import { knownCourse, knownScenarios } from "../load/catalogue.ts"
 import { checkOutputFlag } from "../output/files.ts"
 import { openTui, supportsTui } from "../terminal-ui.ts"
 import { accept, find, refuse } from "../usage.ts"
@@ -51,7 +51,9 @@ export const root = Command.make("snowglobe", { save: flags.save }).pipe(
     ascii: flags.toggle("ascii", "Print only ASCII characters"),
     load: Flag.String("load").pipe(
       Flag.withMetavar("FILE"),
-      Flag.withDescription("Load the systems, scenarios, lessons and models that your module exports (repeatable)"),
+      Flag.withDescription(
+        "Load the systems, scenarios, lessons, course and models that your module exports (repeatable)",
+      ),
       Flag.atLeast(0),
     ),
   }),
@@ -60,8 +62,9 @@ export const root = Command.make("snowglobe", { save: flags.save }).pipe(
       const scenarios = yield* knownScenarios(load)
       yield* checkOutputFlag(file)
       const scenario = yield* accept(find("scenario", "cluster/first-minute", scenarios))
-      if (supportsTui())
-        return yield* openTui({ _tag: "run", scenario, session: { seed } }, { scenarios, ascii, save: file, load })
+      const tour = { _tag: "run", scenario, session: { seed } } as const
+      const first = (yield* knownCourse(load)) === undefined ? tour : "lessons"
+      if (supportsTui()) return yield* openTui(first, { scenarios, ascii, save: file, load })
       if (Option.isSome(file))
         return yield* refuse("--save without a command needs an interactive terminal; use run SCENARIO --save FILE")
       const faults = yield* accept(parseFaults(scenario.card?.faults ?? "none"))

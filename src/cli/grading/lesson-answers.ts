@@ -1,8 +1,12 @@
 /** A lesson is handed in as a text file with the command that the lesson prints. The command is parsed, and never run. */
 import { parseArgs } from "node:util"
+import * as Option from "effect/Option"
+import { split } from "shlex"
 import {
+  countRight,
   formatResult,
   formatTally,
+  hasAnswers,
   type Lesson,
   type LessonRunner,
   resultInSlices,
@@ -15,28 +19,25 @@ import { finish } from "#simulator/util"
 import type { PartOutcome } from "./outcome.ts"
 import { filesNamed, type SubmittedFile } from "./submissions.ts"
 
-const shellWords = (line: string): string[] =>
-  Array.from(line.matchAll(/(?:'[^']*'|"[^"]*"|\S)+/g), ([word]) =>
-    word.replace(/'([^']*)'|"([^"]*)"|\\(.)/g, "$1$2$3"),
-  )
-
-/** The arguments of each command for this lesson in a student's text files. */
+/** The flags of each command for this lesson in a student's text files. */
 export const commandsFor = ({ name }: Lesson, folder: string): readonly SubmittedFile[] =>
   filesNamed(/\.txt$/i, folder).flatMap(({ path, text }) =>
-    Array.from(text.matchAll(/\bsnowglobe lesson +(.*\S)/g), ([, args = ""]) => ({ path, text: args })).filter(
-      ({ text: args }) => shellWords(args)[0] === name,
+    Array.from(text.matchAll(/\bsnowglobe lesson +('[^'\n]*'|\S+)(.*)/g)).flatMap(([, word, args = ""]) =>
+      word === name || word === `'${name}'` ? { path, text: args.trim() } : [],
     ),
   )
 
-const submissionOf = (args: string): Submission => {
+const submissionOf = (words: readonly string[]): Submission => {
   const flag = { type: "string" } as const
-  const options = { answers: flag, faults: flag, picks: flag, repair: flag }
-  const { answers, faults, picks, repair } = parseArgs({ args: shellWords(args), options, strict: false }).values
+  const options = { answers: flag, faults: flag, picks: flag, repair: flag, "first-repair": flag }
+  const { values } = parseArgs({ args: [...words], options, strict: false })
+  const { answers, faults, picks, repair, "first-repair": firstRepair } = values
   const solution = faults ?? picks
   return {
     ...(typeof answers === "string" && { answers }),
     ...(typeof solution === "string" && { solution }),
     ...(typeof repair === "string" && { repair }),
+    ...(typeof firstRepair === "string" && { firstRepair }),
   }
 }
 
@@ -47,11 +48,13 @@ export const gradeLesson = (
   args: string,
   load: readonly string[],
 ): PartOutcome => {
-  const given = submissionOf(args)
-  if (Object.keys(given).length === 0) return { status: "not started", feedback: ["The command has no answers."] }
+  const words = Option.liftThrowable(split)(args)
+  if (Option.isNone(words)) return { status: "does not load", feedback: ["A quote in the command is not closed."] }
+  const given = submissionOf(words.value)
+  if (!hasAnswers(given)) return { status: "not started", feedback: ["The command has no answers."] }
   const result = finish(resultInSlices(runner, lesson, given))
-  const parts = [...result.questions, result.challenge, result.repair]
-  const share = parts.filter(({ isRight }) => isRight).length / parts.length
+  const [right, all] = countRight(result)
+  const share = right / all
   const lines = [
     ...formatResult(lesson, result),
     "",

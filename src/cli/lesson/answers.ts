@@ -18,7 +18,8 @@ import {
   parOf,
   type Submission,
 } from "#lessons"
-import { closestName, quote } from "#simulator/text"
+import { withLoadFlags } from "#simulator/run"
+import { closestName, commandLine, flag, quote } from "#simulator/text"
 
 /** Finds a lesson by the name or the number that the user typed. */
 export const findLesson = (lessons: readonly Lesson[], typed: string): Result.Result<Lesson, string> => {
@@ -36,14 +37,23 @@ export const findLesson = (lessons: readonly Lesson[], typed: string): Result.Re
   )
 }
 
-/** Returns an error message if `--answers` or `--repair` has letters that the lesson does not offer. */
-const validateAnswers = (lesson: Lesson, given: Submission): string | undefined => {
+/** Fails with a one-line error if a flag has letters that the lesson does not offer. */
+export const validateAnswers = (lesson: Lesson, given: Submission): Result.Result<void, string> => {
   const { questions, repairs } = lesson
-  if (isValidSubmission(lesson, given)) return undefined
-  if (!isValidSubmission(lesson, { answers: given.answers ?? "" }))
-    return `--answers ${given.answers} must have one letter per question: ${questions.map(({ answers }) => lettersOf(answers).join(", ")).join("; then ")}`
-  return `--repair ${given.repair} must be one of ${lettersOf(repairs).join(", ")}`
+  const { answers = "", repair, firstRepair } = given
+  if (isValidSubmission(lesson, given)) return Result.void
+  if (!isValidSubmission(lesson, { answers }))
+    return Result.fail(
+      `--answers ${answers} must have one letter per question: ${questions.map((each) => lettersOf(each.answers).join(", ")).join("; then ")}`,
+    )
+  const letters = lettersOf(repairs)
+  const wrong = letters.includes(repair ?? "") ? `--first-repair ${firstRepair}` : `--repair ${repair}`
+  return Result.fail(`${wrong} must be one of ${letters.join(", ")}`)
 }
+
+/** The command that writes a student's saved answers to the file to hand in. */
+export const handInCommand = ({ name }: Lesson, load: readonly string[]): string =>
+  withLoadFlags(commandLine(["lesson", name, ...flag("save", `${name}.txt`)]), load)
 
 interface Grade {
   readonly lines: readonly string[]
@@ -66,9 +76,8 @@ export const gradeAnswers = (
   given: Submission,
 ): Result.Result<Grade, string> =>
   Result.gen(function* () {
-    const wrong = validateAnswers(lesson, given)
-    if (wrong !== undefined) return yield* Result.fail(wrong)
-    const { answers = "", solution, repair } = given
+    yield* validateAnswers(lesson, given)
+    const { answers = "", solution, repair, firstRepair = repair } = given
     const [title = ""] = formatLessonTitle(number, lesson)
     const grades = [...answers].flatMap((letter, nth): Grade | [] => {
       const question = lesson.questions[nth]
@@ -81,6 +90,7 @@ export const gradeAnswers = (
       const lines = [...formatAttempt(runner, lesson, tried), `  Par: ${formatScore(parOf(runner, lesson))}`]
       grades.push({ lines, isRight: tried.isMet })
     }
-    if (repair !== undefined) grades.push(gradeRepair(runner, lesson, indexOfLetter(repair)))
+    for (const letter of new Set([firstRepair, repair]))
+      if (letter !== undefined) grades.push(gradeRepair(runner, lesson, indexOfLetter(letter)))
     return { lines: [title, ...grades.flatMap(({ lines }) => lines)], isRight: grades.every(({ isRight }) => isRight) }
   })

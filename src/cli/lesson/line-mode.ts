@@ -12,6 +12,7 @@ import * as RcRef from "effect/RcRef"
 import * as Result from "effect/Result"
 import * as Terminal from "effect/Terminal"
 import {
+  type Course,
   exampleFaultOf,
   formatAttempt,
   formatChallenge,
@@ -43,7 +44,7 @@ import {
 import { withLoadFlags } from "#simulator/run"
 import { quote } from "#simulator/text"
 import { finish } from "#simulator/util"
-import { findLesson } from "./answers.ts"
+import { findLesson, handInCommand } from "./answers.ts"
 import type { ProgressStore } from "./progress-store.ts"
 
 /** The theme has no check mark after an answer, because that would suggest that the answer is correct. */
@@ -122,16 +123,17 @@ export interface LineModeOptions {
   readonly lessons: readonly Lesson[]
   /** The files of `--load`, which every printed command needs. */
   readonly load: readonly string[]
+  readonly course?: Course | undefined
   readonly progress: ProgressStore
 }
 
 /** Prompts for a lesson from the menu. The default is the first unfinished lesson. */
 const pickLesson = Effect.fnUntraced(function* (
   { prompt, print }: LineIo,
-  { runner, lessons, progress: { notesOf } }: LineModeOptions,
+  { runner, course, lessons, progress: { notesOf } }: LineModeOptions,
 ) {
   const next = lessons.findIndex((lesson) => !notesOf(lesson).isOver)
-  yield* print(formatLessonMenu(runner, lessons, notesOf))
+  yield* print(formatLessonMenu(runner, course ?? { lessons }, notesOf))
   for (;;) {
     const typed = yield* prompt(`Which lesson? (Enter starts ${Math.max(0, next) + 1})`)
     const found = findLesson(lessons, typed === "" ? String(Math.max(0, next) + 1) : typed)
@@ -228,7 +230,7 @@ const runLesson = Effect.fnUntraced(function* (
   }
   yield* io.print([...formatStepHeading("summary"), ...formatSummary(lesson)])
   yield* io.print(["", ...formatResult(lesson, finish(resultInSlices(runner, lesson, notesOf(lesson))))])
-  yield* io.print(["", `To share: ${share(notesOf(lesson))}`])
+  yield* io.print(["", `To share: ${share(notesOf(lesson))}`, `To hand in a file: ${handInCommand(lesson, load)}`])
 })
 
 /** Teaches the given lesson, or one from the menu. If the learner quits, it prints how to resume. */

@@ -9,6 +9,7 @@ import {
   type LessonRunner,
 } from "#lessons"
 import { clamp } from "#simulator/util"
+import { folderOf } from "#systems"
 import { Filter, search } from "../controls/text-filter.ts"
 import type { Destination } from "../navigation.ts"
 import { type Contents, courseKey, type HomeRow, type LinkRow, type Section, sectionsOf } from "./sections.ts"
@@ -146,7 +147,11 @@ export class Home {
       return lesson && { label: lesson.title, destination: { _tag: "lesson", lesson } }
     }
     if (destination._tag !== "run" || destination.session.input !== undefined) return undefined
-    const watched = this.#allRows.filter((row): row is LinkRow => row.kind === "watch")
+    // A user's scenario leads only to another of theirs.
+    const isLoaded = ({ name }: { readonly name: string }) => folderOf(name) === undefined
+    const watched = this.#allRows.filter(
+      (row): row is LinkRow => row.kind === "watch" && isLoaded(row) === isLoaded(destination.scenario),
+    )
     const index = watched.findIndex((row) => leadsTo(row, destination))
     // A storm has no end, at which it could offer its own successor.
     return index < 0 ? undefined : watched.slice(index + 1).find(({ name }) => !name.endsWith("/storm"))

@@ -26,6 +26,14 @@ export const onButton = (id: string, act: (data: DOMStringMap) => void): void =>
     if (button !== null) act(button.dataset)
   })
 
+/** Lets the browser save a text as a file. */
+export const download = (name: string, text: string, type: string): void => {
+  const link = document.createElement("a")
+  link.href = URL.createObjectURL(new Blob([text], { type }))
+  link.download = name
+  link.click()
+}
+
 /** How long a background computation may block the page at a time, in milliseconds. */
 const sliceMillis = 12
 

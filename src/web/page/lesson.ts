@@ -2,6 +2,7 @@
 /** Runs a lesson in the browser. The tutor's text is shown in a panel, with a button for each key. */
 import {
   allowsFault,
+  formatHandIn,
   formatLessonProgress,
   formatTally,
   hint,
@@ -26,7 +27,7 @@ import { withLoadFlags } from "#simulator/run"
 import type { FaultKind } from "#simulator/world"
 import { regionalFaults } from "#ui/board"
 import { leadMicros } from "#ui/film"
-import { element, elementOf, onButton, render } from "./dom.ts"
+import { download, element, elementOf, onButton, render } from "./dom.ts"
 import type { EmbeddedLesson } from "./embedded-run.ts"
 import { renderRule } from "./layout.ts"
 import { emptyPanel, keysOf, panelOf } from "./lesson-panel.ts"
@@ -112,6 +113,7 @@ export class LessonPanel {
     if (this.#tutor.step !== "summary") return this.#tutor.hints
     return [
       ...(this.#options.taught.next === undefined ? [] : [hint("enter", "next lesson")]),
+      hint("d", "download your answers"),
       hint("a", "repeat the lesson"),
     ]
   }
@@ -168,9 +170,16 @@ export class LessonPanel {
     if (!offered.includes(key)) return false
     if (this.#tutor.step !== "summary") this.#tutor.press(key)
     else if (key === "a") this.#tutor.restart()
+    else if (key === "d") this.#downloadAnswers()
     else location.href = this.#options.taught.next ?? ""
     this.#draw()
     return true
+  }
+
+  #downloadAnswers(): void {
+    const { lesson, load } = this.#options
+    const command = withLoadFlags(submissionCommand(lesson, this.#notes), load)
+    download(`${lesson.name}.txt`, formatHandIn(command), "text/plain")
   }
 
   #listen(): void {

@@ -1,6 +1,7 @@
 /// <reference lib="dom" />
 /** Saves a copy of the page with the user's changes. The copy includes the simulator, so it works alone. */
 
+import { download } from "./dom.ts"
 import { compactInput, type EmbeddedRun, savedResultOf, toScriptJson } from "./embedded-run.ts"
 import type { PagePlayback } from "./playback.ts"
 
@@ -30,9 +31,5 @@ const renderCopy = (playback: PagePlayback, question: string): string => {
 }
 
 /** `question` is the headline that the copy opens with, as HTML. */
-export const savePage = (playback: PagePlayback, question: string): void => {
-  const link = document.createElement("a")
-  link.href = URL.createObjectURL(new Blob([renderCopy(playback, question)], { type: "text/html" }))
-  link.download = `${playback.shown.scenario.name.replaceAll("/", "-")}.html`
-  link.click()
-}
+export const savePage = (playback: PagePlayback, question: string): void =>
+  download(`${playback.shown.scenario.name.replaceAll("/", "-")}.html`, renderCopy(playback, question), "text/html")

@@ -2,7 +2,7 @@
 import jsTokens from "js-tokens"
 
 /** The functions that only build a value. A bundler must assume that any call has side effects, and so do the calls in its arguments. */
-const definers = /^(?:defineSystem|defineScenario|withInvariants)$/
+const definers = /^(?:defineSystem|defineScenario|defineCourse|withInvariants)$/
 
 /** Wraps each top-level `= defineSystem(…)` in a function that is marked as pure. The lines keep their numbers. */
 export const withPureDefinitions = (source: string): string => {

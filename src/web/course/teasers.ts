@@ -1,4 +1,4 @@
-/** The question under each lesson on the home page, by the lesson's name. It names no node, so that it makes sense without the lesson. */
+/** The question under each built-in lesson on the index of a course, by the lesson's name. It names no node, so that it makes sense without the lesson. */
 export const teasers: Readonly<Record<string, string>> = {
   invariants: "A test crashes a database server, and no write is lost. Does that show that the design is right?",
   shrinking: "A random test of a replicated database fails after many steps. Which few of them does the bug need?",

@@ -1,6 +1,6 @@
 /// <reference lib="dom" />
-/** Shows on the home page what the pages of the lessons have saved in this browser. */
-import { progressKeyPrefix } from "#web"
+/** Shows on the index of a course what the pages of the lessons have saved in this browser. */
+import { progressKeyPrefix } from "../page/stored-progress.ts"
 
 /** Runs in the browser. It is embedded as text, so it uses nothing outside itself, and names no inner function. */
 function showProgress(prefix: string): void {
@@ -40,4 +40,5 @@ function showProgress(prefix: string): void {
 }
 
 /** The page is also updated when the reader goes back to it, and when another tab saves. */
-export const progressScript = `<script>for(const type of["pageshow","storage"])addEventListener(type,()=>(${showProgress})("${progressKeyPrefix}"))</script>`
+export const progressScript = (): string =>
+  `<script>for(const type of["pageshow","storage"])addEventListener(type,()=>(${showProgress})("${progressKeyPrefix}"))</script>`

@@ -1,0 +1,82 @@
+/** A teacher's module orders lessons into a course, and saves it as pages. */
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import { fileURLToPath } from "node:url"
+import { afterAll, expect, it } from "vitest"
+import { runCli } from "../cli/run-cli.ts"
+import { chromium, openBrowser } from "../web/browser.ts"
+import { buttonOf, untilPanel } from "../web/lesson-page.ts"
+
+const folder = mkdtempSync(join(tmpdir(), "snowglobe-course-"))
+afterAll(() => rmSync(folder, { recursive: true }))
+
+const example = JSON.stringify(fileURLToPath(new URL("../../demos/guide/lost-write.ts", import.meta.url)))
+
+/** The flag that loads a course. Its module does not export the lesson `lostWrite` by itself. */
+const course = (name: string, lessons: string): readonly string[] => {
+  const file = join(folder, `${name}.ts`)
+  writeFileSync(
+    file,
+    `import { defineCourse } from "snowglobe/lessons"
+import { lostWrite } from ${example}
+export { oneNode } from ${example}
+export default defineCourse({ title: "Logs <b>& disks", lessons: ${lessons} })`,
+  )
+  return ["--load", file]
+}
+
+const load = course("storage", '[lostWrite, "duplicate-delivery"]')
+
+it("numbers the lessons from 1, and has no others", async () => {
+  const { out } = await runCli("lesson", ...load)
+  expect(out.match(/^ +\d+ \S+/gm)).toEqual(["  1 durability", "  2 duplicate-delivery"])
+  expect((await runCli("lesson", "1", "--answers", "b", ...load)).out).toMatch(/^LESSON 1 +Durability/)
+  expect(await runCli("lesson", "3", ...load)).toMatchObject({ code: 3, err: [expect.stringContaining("from 1 to 2")] })
+})
+
+it.each([
+  ["empty", "[]", "at least 1 lesson"],
+  ["typo", '["split-bran"]', "did you mean split-brain?"],
+  ["twice", '["quorums", { ...lostWrite, name: "Quorums" }]', "2 lessons have the name"],
+  ["path", '[{ ...lostWrite, name: "../up" }]', "lesson 1 needs a name"],
+])("refuses the course %s", async (name, lessons, line) => {
+  expect(await runCli("lesson", ...course(name, lessons))).toMatchObject({
+    code: 3,
+    err: [expect.stringContaining(line)],
+  })
+})
+
+it("saves linked pages with an index, and keeps an edited one", async () => {
+  const site = join(folder, "new/public")
+  const read = (path: string) => readFileSync(join(site, path), "utf8")
+  expect(await runCli("lesson", ...load, "--save", site)).toMatchObject({ code: 0 })
+  expect(readdirSync(join(site, "lessons"))).toEqual(["duplicate-delivery.html", "durability.html"])
+  expect(read("index.html")).toMatch(/<h1>Logs &lt;b&gt;&amp; disks.*1\. Durability.*2\. At-least-once/s)
+  expect(read("lessons/durability.html")).toContain('<a href="duplicate-delivery.html">Next lesson')
+  expect(read("lessons/duplicate-delivery.html")).not.toContain("Next lesson")
+
+  writeFileSync(join(site, "index.html"), "mine")
+  rmSync(join(site, "lessons"), { recursive: true })
+  expect(await runCli("lesson", ...load, "--save", site)).toMatchObject({ code: 3 })
+  expect([read("index.html"), existsSync(join(site, "lessons"))]).toEqual(["mine", false])
+})
+
+it.skipIf(chromium === undefined)("shows the progress in a teacher's lesson on the index", async () => {
+  const site = join(folder, "taken")
+  await runCli("lesson", ...course("single", "[lostWrite]"), "--save", site)
+  await using browser = await openBrowser()
+  const page = await browser.open(join(site, "index.html"), true)
+  const tile = 'document.querySelector("[data-lesson]")'
+  await page.until(`${tile} !== null`)
+  await page.touch(tile)
+  await untilPanel(page, /1 PREDICT/)
+  for (const key of ["space", "b"]) {
+    await page.until(`${buttonOf(key)} !== null`)
+    await page.touch(buttonOf(key))
+  }
+  await untilPanel(page, /2 WATCH/)
+  await page.touch('document.querySelector("#site a")')
+  await page.until(`${tile}?.innerText.includes("At 2 WATCH")`)
+  expect(page.problems()).toEqual([])
+})
