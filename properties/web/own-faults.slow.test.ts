@@ -91,7 +91,7 @@ describe.skipIf(chromium === undefined)("a page", () => {
   })
 
   it("shows on a phone that two lost regions leave no majority", async () => {
-    const page = await open(phone, "run", "cluster", "--faults", "outage:eu-west@1s+6s")
+    const page = await open(phone, "run", "cluster", "--faults", "power:eu-west@1s+6s")
     await goToMiddle(page)
     expect(await textOf(page, "cluster")).toContain("1 of 3 regions is no majority")
   })
@@ -194,9 +194,12 @@ describe.skipIf(chromium === undefined)("a page", () => {
   it("on a phone scrolls to the node that the caption names", async () => {
     const page = await open(phone, "run", "cluster/shard-joins", "--faults", "crash:p2@4s")
     expect(await hiddenOf(page, ["p2"])).toEqual(["p2"])
-    for (let steps = 0; steps < 9 && !(await textOf(page, "caption")).includes("view in us-west"); steps++) {
+    // The first caption names it too, but the page then stays at its question.
+    expect(await textOf(page, "caption")).toContain("view in us-west")
+    for (let steps = 0; steps < 9; steps++) {
       await page.type("ArrowRight")
       await settle(page)
+      if ((await textOf(page, "caption")).includes("view in us-west")) break
     }
     expect(await textOf(page, "caption")).toContain("view in us-west")
     expect(await hiddenOf(page, ["p2"])).toEqual([])
