@@ -43,7 +43,10 @@ export const query = (url: string, statement: string): Promise<readonly unknown[
   )
 
 const clear = (url: string): Promise<unknown> =>
-  query(url, "DROP TABLE IF EXISTS snowglobe_task, snowglobe_batch, snowglobe_queue, snowglobe_queue_migrations")
+  query(
+    url,
+    "DROP TABLE IF EXISTS snowglobe_task, snowglobe_batch, snowglobe_worker, snowglobe_queue, snowglobe_queue_migrations",
+  )
 
 /** The user or group id for the server, because Postgres refuses to run as root. */
 const idOf = (flag: string): number => {

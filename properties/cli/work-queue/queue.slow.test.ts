@@ -2,10 +2,11 @@
  * Searches on a real Postgres queue. The result equals that of a single process byte for byte, even if the coordinator, a worker or the
  * database is killed.
  */
-import { type ChildProcess, spawn } from "node:child_process"
+import { type ChildProcess, execSync, spawn } from "node:child_process"
 import { once } from "node:events"
 import { rmSync } from "node:fs"
 import { type AddressInfo, connect, createServer } from "node:net"
+import { TLSSocket } from "node:tls"
 import { fileURLToPath, pathToFileURL } from "node:url"
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from "vitest"
 import { holds } from "#search/testing"
@@ -195,6 +196,26 @@ describe.skipIf(skipReason !== undefined)("a queue", () => {
     await expect(holds(limited, options)).rejects.toThrow(/^limited\/storm: its scripted run differs in a new process/)
   })
 
+  it("prepares no statement, which a pooler would send to another session", async () => {
+    const { hostname, port } = new URL(server.url)
+    const names = new Set<string>()
+    const proxy = createServer((client) => {
+      const database = connect(Number(port || 5432), hostname).on("error", () => {})
+      client.on("error", () => {}).on("close", () => database.destroy())
+      client.on("data", (bytes) => {
+        // A Parse message has its type, its length and the name of its statement.
+        if (bytes[0] === "P".charCodeAt(0)) names.add(bytes.toString("latin1", 5, bytes.indexOf(0, 5)))
+      })
+      client.pipe(database).pipe(client)
+    })
+    onTestFinished(() => void proxy.close())
+    await once(proxy.listen(0, "127.0.0.1"), "listening")
+    const url = new URL(server.url)
+    url.host = `127.0.0.1:${(proxy.address() as AddressInfo).port}`
+    await start("work", "--jobs", "1", "--queue", url.href).waitForLog(/worker started/)
+    expect([...names]).toEqual([""])
+  })
+
   it("says that the database is silent, and still ends after --time or a signal", async () => {
     const url = new URL(server.url)
     const [host, port] = [url.hostname, Number(url.port || 5432)]
@@ -232,6 +253,55 @@ describe.skipIf(skipReason !== undefined)("a queue", () => {
       expect(err[0]).not.toContain("secret")
     },
   )
+
+  it("says at once what to change if the role lacks a privilege", async () => {
+    const worker = work()
+    await worker.waitForLog(/worker started/)
+    await worker.kill()
+    const url = new URL(server.url)
+    url.username = "guest"
+    await query(server.url, "CREATE ROLE guest LOGIN")
+    onTestFinished(async () => {
+      for (const statement of ["DROP OWNED BY guest", "DROP ROLE guest"]) await query(server.url, statement)
+    })
+    const grants = ["CREATE ON SCHEMA public", "ALL ON snowglobe_queue_migrations, snowglobe_batch, snowglobe_worker"]
+    for (const [nth, table] of ["snowglobe_queue_migrations", "snowglobe_queue;"].entries()) {
+      await query(server.url, `GRANT ${grants[nth]} TO guest`)
+      const { code, err } = await runCli("work", "--queue", url.href, "--jobs", "1")
+      expect([code, err.at(-1)]).toEqual([3, expect.stringMatching(`denied for table ${table}.* the role must`)])
+    }
+  })
+
+  it("says at once what to change if TLS cannot work", async () => {
+    const pem = execSync("openssl req -x509 -newkey ed25519 -nodes -subj /CN=db -keyout - 2>/dev/null")
+    for (const [response, advice] of [
+      ["S", /self-signed certificate.*NODE_EXTRA_CA_CERTS/],
+      ["N", /does not support TLS.*remove sslmode/],
+    ] as const) {
+      const database = createServer((client) =>
+        client
+          .on("error", () => {})
+          .once("data", () => {
+            client.write(response)
+            if (response === "S") new TLSSocket(client, { isServer: true, key: pem, cert: pem }).on("error", () => {})
+          }),
+      )
+      onTestFinished(() => void database.close())
+      await once(database.listen(0, "127.0.0.1"), "listening")
+      const url = `postgres://u@127.0.0.1:${(database.address() as AddressInfo).port}/x?sslmode=require`
+      expect(await runCli("work", "--queue", url)).toEqual({ code: 3, out: "", err: [expect.stringMatching(advice)] })
+    }
+  })
+
+  it("renews the locks of a worker with a long lease often enough for a peer with a short one", async () => {
+    const patient = start("work", "--jobs", "1", "--lease", "60m")
+    start("matrix", "cluster", "--runs", "100000")
+    await patient.waitForLog(/running/)
+    const locks = async () =>
+      JSON.stringify(await query(server.url, "SELECT max(acquired_at)::text, sum(attempts)::text FROM snowglobe_queue"))
+    const taken = await locks()
+    await eventually(async () => expect(await locks()).not.toBe(taken))
+  })
 
   it("reports an invalid URL or role in one line", async () => {
     const url = server.url.replace("snowglobe", "nobody")

@@ -18,7 +18,7 @@ export const work = Command.make(
   {
     queue: flags.queue,
     jobs: flags.jobs,
-    lease: flags.text("lease", "TIME", "Reassign the tasks of an unresponsive worker after this time (default 30s)"),
+    lease: flags.text("lease", "TIME", "Take over the tasks of an unresponsive worker after this time (default 30s)"),
   },
   Effect.fnUntraced(function* (typed) {
     const { load } = yield* root

@@ -1,6 +1,7 @@
 /** The connection to the queue's Postgres database. It retries during outages, and turns permanent errors into one-line messages. */
 
 import * as Cause from "effect/Cause"
+import * as Deferred from "effect/Deferred"
 import * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"
@@ -9,6 +10,7 @@ import * as Logger from "effect/Logger"
 import * as PersistedQueue from "effect/persistence/PersistedQueue"
 import * as Redacted from "effect/Redacted"
 import * as Schedule from "effect/Schedule"
+import { MigrationError } from "effect/sql/Migrator"
 import { SqlClient } from "effect/sql/SqlClient"
 import { isSqlError, type SqlError } from "effect/sql/SqlError"
 import { quote } from "#simulator/text"
@@ -23,6 +25,10 @@ const connectTimeout = Duration.minutes(1)
 const silentSeconds = 5
 /** How long a command that ends waits for its statements and connections to close. */
 const closeTimeout = Duration.seconds(4)
+/** How often a worker renews its locks, in milliseconds. Each peer applies its own lease to them, so this suits the shortest one of 2 s. */
+const renewMillis = 500
+/** Postgres's error code. */
+const insufficientPrivilege = "42501"
 
 /** Extracts the code and the message of a database or connection error. */
 const reasonOf = (error: unknown): { readonly code: string; readonly message: string } => {
@@ -35,11 +41,30 @@ const reasonOf = (error: unknown): { readonly code: string; readonly message: st
   return { code, message }
 }
 
+/** What to change if the error is one of TLS, which no retry repairs. */
+const tlsAdviceFor = (error: unknown): string | undefined => {
+  const { code, message } = reasonOf(error)
+  if (/CERT|LEAF_SIGNATURE/.test(code))
+    return "set NODE_EXTRA_CA_CERTS to the file of the certificate or of its issuer, and connect to the host name that it is for"
+  return message.endsWith("does not support TLS") ? "turn on ssl there, or remove sslmode from the URL" : undefined
+}
+
 /** Whether retrying is pointless, as with a wrong password, a missing database or a missing privilege. */
 const isPermanent = (error: unknown): boolean =>
   error instanceof UsageError ||
+  tlsAdviceFor(error) !== undefined ||
   (isSqlError(error) && error.reason._tag === "AuthenticationError") ||
   /^(28|3D000|42|ERR_)/.test(reasonOf(error).code)
+
+const refusalOf = (error: unknown): UsageError => {
+  if (error instanceof UsageError) return error
+  const { code, message } = reasonOf(error)
+  const advice =
+    code === insufficientPrivilege
+      ? "the role must be able to create tables in its schema, and to change all those whose names begin with snowglobe_"
+      : tlsAdviceFor(error)
+  return new UsageError({ line: `the queue's database returned an error: ${message}${advice ? `; ${advice}` : ""}` })
+}
 
 /** The last error message that was printed. It is empty while the database works. */
 let lastError = ""
@@ -75,8 +100,11 @@ export const withRetry = <A, E, R>(
       Effect.andThen(Effect.never),
     )
     return (mayBlock ? effect : Effect.raceFirst(effect, silence)).pipe(
-      // Failing to roll back a transaction or to release a task is a defect. It is safe to retry, because the database undoes both by itself.
-      Effect.catchDefect((defect) => (isSqlError(defect) ? Effect.fail(defect) : Effect.die(defect))),
+      // A failed rollback, migration or release of a task is a defect. It is safe to retry, because the database undoes each by itself.
+      Effect.catchDefect((defect) => {
+        const error = defect instanceof MigrationError ? defect.cause : defect
+        return isSqlError(error) ? Effect.fail(error) : Effect.die(defect)
+      }),
       Effect.tapError((error) => (isPermanent(error) ? Effect.void : waitFor(reasonOf(error).message))),
       Effect.retry({ schedule, while: (error) => !isPermanent(error) }),
       Effect.tap(() => {
@@ -84,19 +112,13 @@ export const withRetry = <A, E, R>(
         lastError = ""
         return note("reconnected to the queue")
       }),
-      Effect.mapError((error) =>
-        error instanceof UsageError
-          ? error
-          : new UsageError({ line: `the queue's database returned an error: ${reasonOf(error).message}` }),
-      ),
+      Effect.mapError(refusalOf),
     )
   })
 
 export interface DatabaseOptions {
   /** postgres://user:password@host:port/database */
   readonly url: string
-  /** The connection's `application_name`, which other clients can see. */
-  readonly name: string
   /** A task is reassigned if its worker does not renew the lock within this time. */
   readonly lease: Duration.Duration
 }
@@ -111,7 +133,7 @@ const invalidUrl = ({ reason }: SqlError) => {
 
 /** Connects, creates the tables if necessary, and runs `use`. */
 const connected = <A, E>(
-  { url, name, lease }: DatabaseOptions,
+  { url, lease }: DatabaseOptions,
   use: Effect.Effect<A, E, SqlClient | PersistedQueue.PersistedQueueFactory>,
 ): Effect.Effect<A, E | UsageError> =>
   Effect.gen(function* () {
@@ -128,28 +150,37 @@ const connected = <A, E>(
     })
     const client = PgClient.layer({
       url: Redacted.make(url),
-      applicationName: name,
+      applicationName: "snowglobe",
       maxConnections: 2,
       multiplex: true,
+      // A pooler such as PgBouncer may send each transaction to another session, which lacks the prepared statement.
+      prepare: false,
     })
     const store = PersistedQueue.layerStoreSql({
       tableName: "snowglobe_queue",
       pollInterval: pollMillis,
       lockExpiration: lease,
-      lockRefreshInterval: Duration.times(lease, 0.25),
+      lockRefreshInterval: renewMillis,
     })
     const connectSchedule = Schedule.spaced(2 * pollMillis).pipe(Schedule.upTo({ duration: connectTimeout }))
+    // The store polls in the background, and only logs its errors before it retries them for good.
+    const refused = yield* Deferred.make<never, UsageError>()
+    const logger = Logger.make(({ cause }) => {
+      const error = Cause.squash(cause)
+      if (isPermanent(error)) Deferred.doneUnsafe(refused, Effect.fail(refusalOf(error)))
+    })
     const work = Effect.gen(function* () {
       yield* withRetry(createTables, { schedule: connectSchedule })
-      // This layer also creates tables, and dies if another client creates them first or the database goes down again.
-      const queue = Layer.build(Layer.provide(PersistedQueue.layer, store)).pipe(
-        Effect.sandbox,
-        Effect.retry(connectSchedule),
-      )
-      return yield* Effect.provide(use, yield* Effect.orDie(queue))
+      // This layer also creates tables.
+      const queue = Layer.build(Layer.provide(PersistedQueue.layer, store))
+      const services = yield* withRetry(queue, { schedule: connectSchedule })
+      return yield* Effect.raceFirst(Effect.provide(use, services), Deferred.await(refused))
     })
     return yield* Effect.scoped(work).pipe(
-      Effect.provide([Layer.catch(client, (error) => Layer.effect(SqlClient, invalidUrl(error))), Logger.layer([])]),
+      Effect.provide([
+        Layer.catch(client, (error) => Layer.effect(SqlClient, invalidUrl(error))),
+        Logger.layer([logger]),
+      ]),
     )
   })
 

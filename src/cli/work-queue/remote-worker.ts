@@ -19,10 +19,10 @@ import {
   type JobSettings,
   pendingTask,
   queueOf,
+  renewWorker,
   saveResult,
   type TaskAnswer,
   type TaskResult,
-  workerName,
 } from "./tables.ts"
 
 interface Lost {
@@ -147,6 +147,8 @@ class TaskRunner {
 
 /** How often the worker looks for batches that need different code. */
 const scanMillis = 5000
+/** How often the worker records that it is alive. */
+const heartbeatMillis = 2000
 
 interface WorkOptions {
   readonly url: string
@@ -212,13 +214,16 @@ export const work = (options: WorkOptions) => {
     return note(`running ${name}`)
   }
   const cores = Array.from({ length: jobs }, () => Effect.scoped(consumeTasks(options, begin)))
+  const id = `${hostname()}:${process.pid}:${crypto.randomUUID()}`
+  const heartbeat = Effect.forever(
+    Effect.andThen(withRetry(renewWorker(id, code, jobs)), Effect.sleep(heartbeatMillis)),
+  )
   const all = Effect.gen(function* () {
     yield* note(`worker started on ${plural(jobs, "core")}; press Ctrl-C to stop`)
-    yield* Effect.all([...cores, reportIncompatibleBatches(options)], { concurrency: "unbounded", discard: true })
+    yield* Effect.all([...cores, heartbeat, reportIncompatibleBatches(options)], {
+      concurrency: "unbounded",
+      discard: true,
+    })
   })
-  return withQueue(
-    { url, name: workerName(code, jobs, `${hostname().slice(0, 20)}:${process.pid}`), lease },
-    all,
-    awaitSignal,
-  )
+  return withQueue({ url, lease }, all, awaitSignal)
 }
