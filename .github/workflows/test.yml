@@ -9,6 +9,10 @@ on:
 permissions:
   contents: read
 
+env:
+  # The runner's `chromium` cannot create its sandbox.
+  CHROMIUM: google-chrome
+
 jobs:
   test:
     strategy:
@@ -19,8 +23,8 @@ jobs:
     # The watchdog ends a run that hangs for 20 minutes, and names the test. These limits leave it that time.
     timeout-minutes: 40
     steps:
-      - uses: actions/checkout@v5
-      - uses: actions/setup-node@v5
+      - uses: actions/checkout@v6
+      - uses: actions/setup-node@v6
         with:
           node-version: 24
       - run: npm test
@@ -33,10 +37,10 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 45
     steps:
-      - uses: actions/checkout@v5
-      - uses: actions/setup-node@v5
+      - uses: actions/checkout@v6
+      - uses: actions/setup-node@v6
         with:
           node-version: 24
-      # The slow tier skips the tests of a server that is missing. The runner already has Chromium.
+      # The slow tier skips the tests of a server that is missing. The runner already has Chrome.
       - run: sudo apt-get update && sudo apt-get install --yes postgresql redis-server
       - run: npm run check -- --shard ${{ matrix.shard }}/${{ strategy.job-total }}

@@ -13,13 +13,17 @@ on:
 permissions:
   contents: read
 
+env:
+  # The runner's `chromium` cannot create its sandbox.
+  CHROMIUM: google-chrome
+
 jobs:
   thorough:
     runs-on: ubuntu-latest
     timeout-minutes: 150
     steps:
-      - uses: actions/checkout@v5
-      - uses: actions/setup-node@v5
+      - uses: actions/checkout@v6
+      - uses: actions/setup-node@v6
         with:
           node-version: 24
       - run: sudo apt-get update && sudo apt-get install --yes postgresql redis-server

@@ -7,9 +7,9 @@ import { pathToFileURL } from "node:url"
 import { eventually } from "../support/eventually.ts"
 
 /** The command that starts Chromium, or undefined if it is not installed. */
-export const chromium = [process.env.CHROMIUM, "chromium", "chromium-browser", "google-chrome"].find(
-  (name) => name !== undefined && spawnSync(name, ["--version"]).status === 0,
-)
+export const chromium =
+  process.env.CHROMIUM ??
+  ["chromium", "chromium-browser", "google-chrome"].find((name) => spawnSync(name, ["--version"]).status === 0)
 
 const quiet = [
   "--headless",
@@ -86,20 +86,32 @@ const settledBox = (element: string) => `(async () => {
   }
 })()`
 
-export const openBrowser = async (): Promise<Browser> => {
+/** If the browser dies, every pending and later request fails. */
+export const openBrowser = async (command = chromium ?? ""): Promise<Browser> => {
   const profile = mkdtempSync(join(tmpdir(), "snowglobe-chromium-"))
-  const child = spawn(chromium ?? "", [...quiet, `--user-data-dir=${profile}`, "about:blank"])
-  const ended = new Promise((resolve) => child.on("exit", resolve))
-  const address = await new Promise<string>((resolve) => {
-    let output = ""
-    child.stderr.on("data", (text) => {
-      output += text
-      const [, found] = /DevTools listening on (\S+)/.exec(output) ?? []
-      if (found !== undefined) resolve(found)
-    })
+  const child = spawn(command, [...quiet, `--user-data-dir=${profile}`, "about:blank"])
+  let output = ""
+  const ended = new Promise((resolve) =>
+    child.on("exit", (code, signal) => resolve(code ?? signal)).on("error", resolve),
+  )
+  let isDead = false
+  const died = ended.then((how) => {
+    isDead = true
+    rmSync(profile, { recursive: true, force: true, maxRetries: 5 })
+    throw new Error(`${command} has ended (${how}). Set CHROMIUM to a browser that works.\n${output.slice(-1000)}`)
   })
+  const unlessDead = <A>(promise: Promise<A>): Promise<A> => Promise.race([promise, died])
+  const address = await unlessDead(
+    new Promise<string>((resolve) => {
+      child.stderr.on("data", (text) => {
+        output += text
+        const [, found] = /DevTools listening on (\S+)/.exec(output) ?? []
+        if (found !== undefined) resolve(found)
+      })
+    }),
+  )
   const socket = new WebSocket(address)
-  await new Promise((resolve) => socket.addEventListener("open", resolve))
+  await unlessDead(new Promise((resolve) => socket.addEventListener("open", resolve)))
   const waiting = new Map<number, (answer: ProtocolMessage) => void>()
   const events: ProtocolMessage[] = []
   socket.addEventListener("message", ({ data }) => {
@@ -112,7 +124,7 @@ export const openBrowser = async (): Promise<Browser> => {
     const id = ++lastId
     const answered = new Promise<ProtocolMessage>((resolve) => waiting.set(id, resolve))
     socket.send(JSON.stringify({ id, method, params, ...(sessionId !== undefined && { sessionId }) }))
-    const { error, result = {} } = await answered
+    const { error, result = {} } = await unlessDead(answered)
     if (error !== undefined) throw new Error(`${method}: ${error.message}`)
     return result
   }
@@ -134,11 +146,13 @@ export const openBrowser = async (): Promise<Browser> => {
       )
       return result?.value
     }
-    const until = (expression: string) =>
-      eventually(async () => {
-        const value = await evaluate(expression)
+    const until = async (expression: string) => {
+      await eventually(async () => {
+        const value = isDead || (await evaluate(expression))
         if (value !== true) throw new Error(`${expression} is ${value}. ${problems().join("\n")}`)
       })
+      if (isDead) await died
+    }
     const problems = () =>
       events
         .filter((event) => event.sessionId === sessionId)
@@ -193,8 +207,7 @@ export const openBrowser = async (): Promise<Browser> => {
     open,
     [Symbol.asyncDispose]: async () => {
       child.kill()
-      await ended
-      rmSync(profile, { recursive: true, force: true, maxRetries: 5 })
+      await died.catch(() => {})
     },
   }
 }
