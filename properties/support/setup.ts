@@ -8,6 +8,9 @@ import { seed } from "./thorough/scale.ts"
 // Each file starts with 100 runs for each property, also after a specification has changed that. `holds` would otherwise make up to 1,000.
 fc.configureGlobal({ ...fc.readConfigureGlobal(), seed, numRuns: 100 })
 
+// The tests compare the plain output of commands.
+delete process.env.FORCE_COLOR
+
 // Many tests expect `holds` to fail, and it announces each violation past the console. An unexpected one still gets its report.
 const announcement = /^snowglobe: \S+ (violates \S+\.\n|is being shrunk)/
 // A test whose title starts with "flawed" expects its property to fail, so the progress of its shrinking is no news either.

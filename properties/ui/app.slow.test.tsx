@@ -70,6 +70,7 @@ describe("an open screen", () => {
       ["\u001b]11;rgb:fdfd/f6f6/e3e3\u001b\\", 0xfdf6e3],
       ["\u001b]11;rgba:f/0/8/f\u0007", 0xff0088],
       ["\u001b[<32;6;17M", { what: "drag", x: 5, y: 16 }],
+      ["\u001b[M q%", { what: "press", x: 80, y: 4 }],
     )
     await fc.assert(
       fc.property(reports, fc.integer({ min: 3, max: 25 }), ([report, meaning], cut) => {

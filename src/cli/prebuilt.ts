@@ -23,8 +23,8 @@ export const printPrebuilt = async (args: readonly string[]): Promise<boolean> =
     return `${formatOverview(listing, groups, listingWidth()).join("\n")}\n`
   }
   const helpText = async () => {
-    const { launcher, wrapOutput } = await import("#simulator/text")
-    const text = (stdout.isTTY && stdout.hasColors() ? colouredHelp : help).replaceAll("npx snowglobe", launcher)
+    const { launcher, wantsColour, wrapOutput } = await import("#simulator/text")
+    const text = (wantsColour() ? colouredHelp : help).replaceAll("npx snowglobe", launcher)
     return stdout.columns ? wrapOutput(text, stdout.columns) : text
   }
   const read = async () => {

@@ -44,12 +44,13 @@ describe("the terminal is restored", () => {
     expect(pty.text()).not.toContain("fixture ─")
   })
 
-  it.concurrent("while ctrl+z suspends the job, and the UI reopens on fg", async () => {
+  it.concurrent.each(["ctrl+z", "SIGTSTP"])("while %s suspends the job, and the UI reopens on fg", async (how) => {
     using pty = openPty(["bash", "--norc", "--noprofile", "-i"], { columns: 100, rows: 30, env: { PS1: "shell> " } })
     await pty.until("shell>")
-    pty.press(`"${process.execPath}" "${fixture}"\r`)
+    pty.press(`sh -c 'echo pid $$.; exec "${process.execPath}" "${fixture}"'\r`)
     await pty.until("frame ")
-    pty.press("\u001a")
+    if (how === "SIGTSTP") process.kill(Number(/pid (\d+)\./.exec(pty.output())?.[1]), how)
+    else pty.press("\u001a")
     await pty.until("Stopped")
     expect(pty.modes()).toMatchObject({ mainScreen: true, cursor: true })
     expect(pty.text()).not.toContain("fixture ─")

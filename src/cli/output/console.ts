@@ -1,7 +1,7 @@
 /** Everything that a command prints passes through here, so secrets and control characters from outside never reach the terminal. */
 import * as Console from "effect/Console"
 import { asciiOnly } from "#simulator/run"
-import { escapeControls, escapeLogCommands, mask, noteEnvironment, wrapOutput } from "#simulator/text"
+import { escapeControls, escapeLogCommands, mask, noteEnvironment, wantsColour, wrapOutput } from "#simulator/text"
 
 /** Text with our own escape sequences, such as colours. Whatever it quotes must already be free of control characters. */
 export class Styled {
@@ -50,10 +50,6 @@ export const escapingConsole = (console: Console.Console): Console.Console =>
 /** Prints lines of which some are styled. */
 export const printLines = (lines: readonly (string | Styled)[]) =>
   Console.log(new Styled(lines.map(toSafeText).join("\n")))
-
-/** Whether standard output is a terminal with colours enabled. */
-export const wantsColour = (): boolean =>
-  process.stdout.isTTY === true && !process.env.NO_COLOR && process.env.TERM !== "dumb"
 
 /** Prints lines, coloured by `paint` if the terminal wants colours. */
 export const printColoured = (lines: readonly string[], paint: (line: string) => string) =>

@@ -2,7 +2,7 @@
 
 import { requiredIn } from "#search"
 import { allFaultsOf, type Scenario } from "#simulator/run"
-import { cut, plural, printable } from "#simulator/text"
+import { cut, isAnsiTerminal, plural, printable } from "#simulator/text"
 import type { Progress } from "../pool/pool.ts"
 import { inCharset } from "./console.ts"
 
@@ -65,9 +65,9 @@ export const formatProgress = (
 /** Erases the current status line, so that a message can be printed. */
 export let clearProgress = (): void => {}
 
-/** Creates a status area of one or more lines that is redrawn in place. Returns undefined if the stream is not a terminal. */
+/** Creates a status area of one or more lines that is redrawn in place. Returns undefined if the stream cannot be redrawn. */
 export const statusLine = (terminal: NodeJS.WriteStream = process.stderr) => {
-  if (!terminal.isTTY) return undefined
+  if (!isAnsiTerminal(terminal)) return undefined
   let wroteAt = Number.NEGATIVE_INFINITY
   let height = 0
   const toStart = () => `\r${height > 1 ? `\u001b[${height - 1}A` : ""}`

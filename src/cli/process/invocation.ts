@@ -2,6 +2,7 @@
  * Runs a command line: provides the Node services, prints errors, and turns the outcome into an exit code. Commands store that code
  * in a service instead of `process.exitCode`, so that they can run inside a test.
  */
+
 import * as NodeChildProcessSpawner from "@effect/platform-node-shared/NodeChildProcessSpawner"
 import * as NodeFileSystem from "@effect/platform-node-shared/NodeFileSystem"
 import * as NodePath from "@effect/platform-node-shared/NodePath"
@@ -19,6 +20,7 @@ import * as Layer from "effect/Layer"
 import { formatModuleState } from "#search"
 import { assert, DefinitionError } from "#simulator/kit"
 import { type RunResult, versions } from "#simulator/run"
+import { wantsColour } from "#simulator/text"
 import { escapingConsole, setAscii, wrappingConsole } from "../output/console.ts"
 import { exitCodeOf, internalErrorCode } from "../output/json.ts"
 import { formatCliError, joinNegatives, note, printError, refuse, type UsageError } from "../usage.ts"
@@ -74,6 +76,7 @@ const settings = (terminal: Console.Console, commands: readonly string[]) =>
   Layer.mergeAll(
     Layer.succeed(Console.Console, escapingConsole(terminal)),
     nodeServices,
+    CliOutput.layer(CliOutput.defaultFormatter({ colors: wantsColour() })),
     CliOutput.layerPresenter(presenter(terminal, commands)),
     CliConfig.layer({ builtIns: [GlobalFlag.Help, GlobalFlag.Version, GlobalFlag.Completions] }),
   )

@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs"
 import * as Console from "effect/Console"
 import * as Effect from "effect/Effect"
-import { escapeControls } from "#simulator/text"
+import { escapeControls, isAnsiTerminal } from "#simulator/text"
 import type { TalkStep } from "#ui"
 import { Styled } from "../output/console.ts"
 import { writeState } from "../output/files.ts"
@@ -38,7 +38,7 @@ export const followNotes = Effect.gen(function* () {
   if (!existsSync(file)) return yield* refuse("no talk is running in this directory; start one with snowglobe present")
   for (;;) {
     const now: TalkPosition = JSON.parse(yield* textOf(file))
-    if (process.stdout.isTTY !== true) return yield* Console.log(formatNotes(now))
+    if (!isAnsiTerminal(process.stdout)) return yield* Console.log(formatNotes(now))
     yield* Console.log(new Styled(`\u001b[2J\u001b[H${escapeControls(formatNotes(now))}`))
     yield* Effect.sleep("500 millis")
   }

@@ -1,6 +1,6 @@
 /** The terminal's modes while the UI is open, and the two keys that a full-screen program handles for the shell. */
 import { useApp, useStdout } from "ink"
-import { useEffect, useRef } from "react"
+import { useEffect, useRef, useState } from "react"
 import { askBackground, mouseMode } from "../terminal/input.ts"
 
 /** Line wrap is off, because Ink loses its place if a row wraps, as those of the old frame do after a resize. */
@@ -29,22 +29,28 @@ export const useTerminal = (process: NodeJS.Process, hasMouse: () => boolean) =>
     }
   }, [stdout, write])
   const stop = async () => {
-    stdout.write(modes(false))
+    // Without a listener, the signal stops the process.
+    process.off("SIGTSTP", suspend)
     // Stop the whole process group, as a terminal does. Otherwise the shell waits for npm, which waits for its stopped child.
     process.kill(0, "SIGTSTP")
     await new Promise((resolve) => setTimeout(resolve, stopMillis))
+    process.on("SIGTSTP", suspend)
     stdout.write(modes(true, hasMouse()))
     // A stopped job gets no signal when the window is resized.
     process.kill(process.pid, "SIGWINCH")
   }
-  return {
-    redraw: () => write(clearScreen),
-    suspend: () => {
-      if (isSuspended.current || process.platform === "win32") return
-      isSuspended.current = true
-      suspendTerminal(stop).then(() => {
-        isSuspended.current = false
-      }, exit)
-    },
-  }
+  const [suspend] = useState(() => (): void => {
+    if (isSuspended.current || process.platform === "win32") return
+    isSuspended.current = true
+    stdout.write(modes(false))
+    suspendTerminal(stop).then(() => {
+      isSuspended.current = false
+    }, exit)
+  })
+  // In raw mode Ctrl+Z is a key, but another process can still send the signal.
+  useEffect(() => {
+    process.on("SIGTSTP", suspend)
+    return () => void process.off("SIGTSTP", suspend)
+  }, [process, suspend])
+  return { redraw: () => write(clearScreen), suspend }
 }

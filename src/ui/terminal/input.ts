@@ -60,7 +60,7 @@ export const pastedKeys = (paste: string): readonly string[] =>
     .filter((character) => !isControl(character))
     .flatMap(nameOf)
 
-// Reports of the mouse (SGR mode 1006) and the background (OSC 11) are removed from the input before Ink can parse them as keys.
+// Reports of the mouse and the background (OSC 11) are removed from the input before Ink can parse them as keys.
 
 /** A mouse event, with the column and row of its cell (from 0). */
 export interface MouseInput {
@@ -79,10 +79,12 @@ export const mouseMode = (isOn: boolean): string => {
 export const askBackground = "\u001b]11;?\u0007"
 
 // biome-ignore-start lint/suspicious/noControlCharactersInRegex: reports are escape sequences
-const mouseReport = /\u001b\[<(\d+);(\d+);(\d+)([Mm])/g
+const sgrMouseReport = /\u001b\[<(\d+);(\d+);(\d+)([Mm])/g
+/** A terminal without mode 1006 sends the button, the column and the row as one byte each, plus 32. */
+const byteMouseReport = /\u001b\[M(.{3})/gs
 const backgroundReport = /\u001b\]11;rgba?:([\da-f/]+)(?:\u0007|\u001b\\)/gi
 /** A slow connection may deliver a report in pieces. */
-const unfinishedReport = /\u001b(?:\[<[\d;]*|\](?:1[\da-gr;:/]{0,28}\u001b?)?)$/i
+const unfinishedReport = /\u001b(?:\[<[\d;]*|\[M.{0,2}|\](?:1[\da-gr;:/]{0,28}\u001b?)?)$/i
 // biome-ignore-end lint/suspicious/noControlCharactersInRegex: reports are escape sequences
 
 const kinds: Readonly<Record<number, MouseInput["what"]>> = { 0: "press", 32: "drag", 64: "wheel up", 65: "wheel down" }
@@ -96,13 +98,22 @@ interface ReportListeners {
 /** Wraps stdin, so that the terminal's reports go to the listeners instead of the reader. */
 export const withoutReports = (stdin: NodeJS.ReadStream, { onMouse, onBackground }: ReportListeners) => {
   let held = ""
+  const report = (button: number, column: number, row: number): void => {
+    const what = kinds[button]
+    if (what !== undefined) onMouse({ what, x: column - 1, y: row - 1 })
+  }
   const read = (): string | null => {
     const chunk: unknown = stdin.read()
     if (chunk === null) return null
     const text = `${held}${chunk}`
-      .replace(mouseReport, (_, button: string, x: string, y: string, end: string) => {
-        const what = kinds[Number(button)]
-        if (what !== undefined && end === "M") onMouse({ what, x: Number(x) - 1, y: Number(y) - 1 })
+      .replace(sgrMouseReport, (_, button: string, column: string, row: string, end: string) => {
+        if (end === "M") report(Number(button), Number(column), Number(row))
+        return ""
+      })
+      .replace(byteMouseReport, (_, bytes: string) => {
+        const nth = (at: number) => bytes.charCodeAt(at) - 32
+        // A position beyond 95 is not valid UTF-8, and was lost when the input was decoded.
+        if (/^\p{ASCII}+$/u.test(bytes)) report(nth(0), nth(1), nth(2))
         return ""
       })
       .replace(backgroundReport, (_, colour: string) => {
