@@ -56,7 +56,7 @@ it("no file in src is used only by tests or tools", () => {
   const read = (file: string) => readFileSync(new URL(file, root), "utf8")
   const files = filesMatching("src/**/*.{ts,tsx,js,cjs}", root)
   const { exports, bin, scripts } = JSON.parse(read("package.json"))
-  const lifecycle = [scripts.prepare, scripts.prestart, scripts.build]
+  const lifecycle = [scripts.prepare, scripts.start, scripts.build]
   // The entry points are the files that the package exports, and those that the command and the build name.
   const named = [JSON.stringify([exports, lifecycle]), read("src/setup/build.js"), read("src/setup/compile.js")]
   const roots = [

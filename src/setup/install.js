@@ -1,7 +1,7 @@
 /** Runs `npm ci` before any command if node_modules does not match package-lock.json. It works on any Node that runs npm. */
 import { spawn } from "node:child_process"
 import { once } from "node:events"
-import { mkdirSync, readFileSync, rmSync, statSync, utimesSync } from "node:fs"
+import { existsSync, mkdirSync, readFileSync, rmSync, statSync, utimesSync } from "node:fs"
 import { dirname, join } from "node:path"
 import { setTimeout } from "node:timers/promises"
 import { isWritable, root } from "./build.js"
@@ -79,4 +79,13 @@ for (let hasWaited = false; lockAge() < staleAfterMillis || !isInstalled(); hasW
   }
   if (!hasWaited) console.error("snowglobe: waiting for another command, which is installing the dependencies …")
   await setTimeout(250)
+}
+
+const [major, minor] = process.versions.node.split(".").map(Number)
+const hasOwnNode = ["node", "node.exe"].some((name) => existsSync(join(root, "node_modules/node/bin", name)))
+if (!hasOwnNode && (major < 22 || (major === 22 && minor < 19))) {
+  console.error(
+    `snowglobe: needs Node 22.19 or newer, and npm has skipped the script that fetches the clone's own, as it does with ignore-scripts; run npm rebuild node --ignore-scripts=false in ${root}`,
+  )
+  process.exit(3)
 }

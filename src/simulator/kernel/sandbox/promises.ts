@@ -56,6 +56,9 @@ const rejection = "unhandledRejection"
 /** Calls `work` from a callback of the event loop, where simulated programs can await promises. */
 export const outsidePromises = <A>(work: () => A): Promise<A> =>
   new Promise((resolve, reject) => {
+    // The fake timers of Vitest and Sinon have their clock as a property.
+    if ("clock" in realImmediate)
+      throw new Error('fake timers were installed before Snowglobe was loaded; add import "snowglobe" above them')
     realImmediate(() => {
       try {
         resolve(work())
