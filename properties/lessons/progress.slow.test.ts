@@ -115,18 +115,18 @@ describe("after a lesson has changed", () => {
 })
 
 it("a lesson names the attempt that was unfinished when the student left, until they act", () => {
-  open().keep(quorums, { next: "break it", isOver: false, seconds: 9 })
-  const left = tutorOf(quorums)
+  open().keep(other, { next: "break it", isOver: false, seconds: 9 })
+  const left = tutorOf(other)
   left.press("a")
   left.frame(1)
-  const [idle, resumed] = [tutorOf(quorums), tutorOf(quorums)]
+  const [idle, resumed] = [tutorOf(other), tutorOf(other)]
   idle.frame(1)
-  expect([open().notesOf(quorums).attempt, resumed.lines[0]?.text]).toEqual([
+  expect([open().notesOf(other).attempt, resumed.lines[0]?.text]).toEqual([
     "a",
     expect.stringContaining("attempt was a."),
   ])
   resumed.press("enter")
-  expect(open().notesOf(quorums)).toEqual({ next: "repair it", isOver: false, seconds: expect.any(Number) })
+  expect(open().notesOf(other)).toEqual({ next: "repair it", isOver: false, seconds: expect.any(Number) })
 })
 
 describe("two terminals", () => {
