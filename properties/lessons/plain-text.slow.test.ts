@@ -77,8 +77,8 @@ it("the commands of a custom lesson load its file", async () => {
   const commands = commandsIn((await runCliInline("lesson", "--load", file)).out.split("\n"))
   expect(commands).not.toEqual([])
   for (const command of commands) {
-    const { code, err } = await runCliInline(...command)
-    expect(code, `${command.join(" ")}: ${err}`).toBeLessThanOrEqual(1)
+    const { code, out, err } = await runCliInline(...command)
+    expect(code, `${command.join(" ")}: ${err}`).toBeLessThanOrEqual(out.includes("\nMissing: ") ? 2 : 1)
   }
 })
 
