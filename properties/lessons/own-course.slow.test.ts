@@ -52,7 +52,7 @@ it("saves linked pages with an index, and keeps an edited one", async () => {
   const read = (path: string) => readFileSync(join(site, path), "utf8")
   expect(await runCli("lesson", ...load, "--save", site)).toMatchObject({ code: 0 })
   expect(readdirSync(join(site, "lessons"))).toEqual(["duplicate-delivery.html", "durability.html"])
-  expect(read("index.html")).toMatch(/<h1>Logs &lt;b&gt;&amp; disks.*1\. Durability.*2\. At-least-once/s)
+  expect(read("index.html")).toMatch(/>Logs &lt;b&gt;&amp; disks.*1\. Durability.*2\. At-least-once/s)
   expect(read("lessons/durability.html")).toContain('<a href="duplicate-delivery.html">Next lesson')
   expect(read("lessons/duplicate-delivery.html")).not.toContain("Next lesson")
 

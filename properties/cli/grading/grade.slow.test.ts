@@ -133,6 +133,17 @@ it("grades the file that a student saves from the terminal, and gives no points 
   expect(await runCli(...command.split(" "))).toMatchObject({ code: 1 })
 })
 
+it("prefers the teacher's lesson to a built-in one of the same name", async () => {
+  write({
+    "renamed.ts": `import { defineAssignment } from "snowglobe/exercises"
+import { lessons } from "snowglobe/lessons"
+export const own = { ...lessons.find(({ name }) => name === "async-replication"), name: "quorums" }
+export default defineAssignment([{ lesson: "quorums", points: 3 }])`,
+    "renamed/ed/answers.txt": lesson("b").replace("async-replication", "quorums"),
+  })
+  expect((await runCliJson("grade", "renamed.ts", "renamed")).json.students).toMatchObject([{ points: 3 }])
+})
+
 it("the tutorial's course has its own numbers", async () => {
   const { out } = await runCli("lesson", "--load", "course.ts")
   expect(out).toMatch(/^Replication\n +1 async-replication .*\n +2 split-brain .*$/)

@@ -79,8 +79,10 @@ export const partsToGrade = Effect.fnUntraced(function* (
   const graded: GradedPart[] = []
   for (const { points, ...part } of parts) {
     if ("lesson" in part) {
-      const lesson = yield* accept(findLesson(course, part.lesson))
-      const files = lessonsIn(module).includes(lesson) ? [...load, basename(path)] : load
+      // A teacher's lesson may have the name of a built-in one.
+      const own = lessonsIn(module).find(({ name }) => name === part.lesson)
+      const lesson = own ?? (yield* accept(findLesson(course, part.lesson)))
+      const files = own === undefined ? load : [...load, basename(path)]
       const check = (args: string) => Effect.map(nextMacrotask, () => gradeLesson(runner, lesson, args, files))
       const expected = `.txt file with the command snowglobe lesson ${lesson.name}`
       graded.push({

@@ -53,7 +53,7 @@ export const renderIndex = ({ rules, main, scripts = "", ...head }: HtmlDocument
 
 export const renderCourseIndex = (runner: LessonRunner, { title, description, lessons }: Course): string =>
   renderIndex(
-    { title, description: description ?? aboutLessons, rules: "", main: `<h1>${escapeXml(title)}</h1>` },
+    { title, description: description ?? aboutLessons, rules: "", main: `<h1 id="course">${escapeXml(title)}</h1>` },
     lessonTiles(runner, lessons),
   )
 
