@@ -4,7 +4,7 @@ import { Box, renderToString } from "ink"
 import { createElement, type FunctionComponent } from "react"
 import { ThemeContext } from "../../src/ui/hooks/use-theme.ts"
 import type { ColourLevel, Palette } from "../../src/ui/terminal/ansi.ts"
-import { Canvas, type Size } from "../../src/ui/terminal/canvas.ts"
+import { Canvas, columnsOf, type Size } from "../../src/ui/terminal/canvas.ts"
 import { type Attribute, backgroundOf, has, on, style, tokenOf } from "../../src/ui/terminal/theme.ts"
 
 // Ink styles text with chalk, which emits nothing unless stdout is a terminal.
@@ -46,7 +46,7 @@ export const canvasOf = <Props extends object>(
       active.set(code, value).delete(resets[code] ?? 0)
       const ink = style(tokenOf(active.get(38) ?? 0), ...names.filter((name) => active.has(attributes[name])))
       canvas.text(x, y, text, on(ink, tokenOf(active.get(48) ?? 0)))
-      x += text.length
+      x += columnsOf(text)
     }
     if (x > width) throw new Error(`Row ${y} has ${x} columns instead of ${width}:\n${canvas}`)
   }

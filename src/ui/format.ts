@@ -1,5 +1,6 @@
 /** Compact formatting of speeds, and fitting text into a given width. */
 
+import { startOf } from "#simulator/text"
 import { clamp } from "#simulator/util"
 import { columnsOf } from "./terminal/canvas.ts"
 import { glyphs } from "./terminal/glyphs.ts"
@@ -15,7 +16,7 @@ export const firstThatFits = (alternatives: readonly string[], width: number): s
 /** Truncates text to `width` columns with an ellipsis. It never splits a number, which would show a wrong value. */
 export const truncate = (text: string, width: number): string => {
   if (columnsOf(text) <= width) return text
-  const kept = text.slice(0, Math.max(0, width - 1))
+  const kept = startOf(text, width - 1)
   const isSplit = /\d$/.test(kept) && /^\d/.test(text.slice(kept.length))
   return `${isSplit ? kept.replace(/\d+$/, "") : kept}${glyphs.ellipsis}`
 }

@@ -133,7 +133,7 @@ describe("the fault syntax", () => {
       expect(parseTime(text)).toBe(time)
     }
     expect(["40", "1.5s", "0.5ms", "2m"].map(parseTime)).toEqual([40_000, 1_500_000, 500, 120_000_000])
-    expect(["", "-1s", "1.5us", "1e3", "2h", ".", "1.", "99999999999999999s"].map(parseTime)).toEqual(
+    expect(["", "-1s", "1.5us", "1e3", "2d", ".", "1.", "99999999999999999s"].map(parseTime)).toEqual(
       Array(8).fill(undefined),
     )
   })
@@ -190,7 +190,7 @@ describe("errors", () => {
     ["crash:n1", "missing start time in 'crash:n1'; write it like crash:n1@2s+1s"],
     ["crash:n1@", "'' is not a valid time in 'crash:n1@'; write it like 2s, 1500ms or 250us"],
     ["crash:n1@-2s", "'-2s' is not a valid time"],
-    ["crash:n1@2h", "'2h' is not a valid time"],
+    ["crash:n1@2d", "'2d' is not a valid time"],
     ["crash:n1@2s+", "'' is not a valid time"],
     ["crash:n1@2s+1s+1s", "'1s' is not a valid time"],
     ["crash:n1=@2s", "missing value after ="],
@@ -208,7 +208,7 @@ describe("errors", () => {
     ["loss:n1->n2=101%@2s", "'101%' is out of range in 'loss:n1->n2=101%@2s'; it must be from 0% to 100%"],
     ["slow:n1=0x@2s", "it must be from 1x to 1000x"],
     ["drift:n1=+51%@2s", "it must be from -50% to +50%"],
-    ["latency:n1->n2=2h@2s", "'2h' is not a valid value for latency"],
+    ["latency:n1->n2=2d@2s", "'2d' is not a valid value for latency"],
     ["latency:n1->n2=61m@2s", "it must be from 0 to 60m"],
     ["loss:n1=30%@2s", "'n1' is not a valid target for loss"],
     ["crash:n1->n2@2s", "'n1->n2' is not a valid target for crash"],
@@ -217,7 +217,7 @@ describe("errors", () => {
     ["partition:n1@2s", "'n1' is not a valid target for partition"],
     ["partition:n1+|n2@2s", "'n1+|n2' is not a valid target for partition"],
     ["drop:n1->n2@2s", "'n1->n2' is not a valid target for drop"],
-    ["crash:n1@2s,", "unknown fault kind '' in ''"],
+    [",", "the list of faults is empty"],
     ["", "the list of faults is empty"],
   ])("%s", (text, line) => {
     expect(errorOf(text)).toContain(line)

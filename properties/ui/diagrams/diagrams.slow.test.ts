@@ -97,7 +97,7 @@ describe("a card", () => {
   })
 
   it("reports a character that a terminal cannot show", () => {
-    expect(painted({ ...cardWith(views.logs), hook: "up to ∞" }, 80, 24).omitted).toEqual(["up to ∞"])
+    expect(painted({ ...cardWith(views.logs), hook: "up to \u0007" }, 80, 24).omitted).toEqual(["up to \u0007"])
   })
 })
 

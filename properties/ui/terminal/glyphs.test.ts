@@ -1,18 +1,19 @@
-/** Tests that every allowed glyph is one column wide, and that ASCII fallbacks keep states distinct. */
+/** Tests that every glyph of the UI is one column wide, and that ASCII fallbacks keep states distinct. */
 import xterm from "@xterm/headless"
 import stringWidth from "string-width"
 import { describe, expect, it } from "vitest"
-import { asciiOf, cellOf, glyphs, heights } from "../../../src/ui/terminal/glyphs.ts"
+import { widthOf } from "#simulator/text"
+import { asciiOf, codeOf, glyphs, heights } from "../../../src/ui/terminal/glyphs.ts"
 
-const code = (glyph: string): number => glyph.codePointAt(0) ?? 0
-const ascii = (glyph: string): string => String.fromCodePoint(asciiOf(cellOf(code(glyph))))
-const entering = Array.from({ length: 0x11000 }, (_, each) => each).filter((each) => cellOf(each) === each)
+const ascii = (glyph: string): string => String.fromCodePoint(asciiOf(codeOf(glyph)))
+const hasFallback = (code: number): boolean => asciiOf(code) !== codeOf("?")
+const entering = Array.from({ length: 0x11000 }, (_, each) => each).filter(hasFallback)
 
-describe("the allowed glyphs", () => {
+describe("the glyphs with a fallback", () => {
   it("take one column each", async () => {
     const terminal = new xterm.Terminal({ cols: entering.length + 1, rows: 1, allowProposedApi: true })
     await new Promise<void>((resolve) => terminal.write(String.fromCodePoint(...entering), resolve))
-    expect(entering.length).toBeGreaterThan(644)
+    expect(entering.length).toBeGreaterThan(150)
     expect(terminal.buffer.active.cursorX).toBe(entering.length)
     const line = terminal.buffer.active.getLine(0)
     expect(entering.filter((each, column) => line?.getCell(column)?.getCode() !== each)).toEqual([])
@@ -22,17 +23,17 @@ describe("the allowed glyphs", () => {
     expect(entering.filter((each) => stringWidth(String.fromCodePoint(each)) !== 1)).toEqual([])
   })
 
-  it("are single UTF-16 code units, as the encoder assumes", () => {
-    expect(entering.filter((each) => each > 0xffff || (each >= 0xd800 && each < 0xe000))).toEqual([])
+  it("include the UI's glyphs", () => {
+    const own = [...Object.values(glyphs), ...heights, ..."╭╮╰╯│─━┃×±−µ≤"]
+    expect(own.filter((glyph) => glyph !== "?" && !hasFallback(codeOf(glyph)))).toEqual([])
   })
+})
 
-  it("include the UI's glyphs, and exclude wide and zero-width characters", () => {
-    for (const glyph of [...Object.values(glyphs), ...heights, ..."╭╮╰╯│─━┃×±−µ≤"])
-      expect(cellOf(code(glyph))).toBe(code(glyph))
-    for (const glyph of ["⚡", "⛔", "⌛", "中", "Ａ", "\u0301", "\u200b", "\u00ad", "\u009b", "\n"]) {
-      expect([glyph, cellOf(code(glyph))]).toEqual([glyph, code("?")])
-    }
-  })
+it("a text has the same width in a layout as in Ink", () => {
+  const all = Array.from({ length: 0x2800 }, (_, each) => String.fromCodePoint(each)).filter((each) =>
+    /\P{C}/u.test(each),
+  )
+  expect(all.filter((each) => !/[\u2028\u2029]/.test(each) && widthOf(each) !== stringWidth(each))).toEqual([])
 })
 
 describe("in ASCII", () => {

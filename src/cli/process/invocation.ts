@@ -19,7 +19,7 @@ import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import { formatModuleState } from "#search"
 import { assert, DefinitionError } from "#simulator/kit"
-import { type RunResult, versions } from "#simulator/run"
+import { joinTokens, type RunResult, versions } from "#simulator/run"
 import { wantsColour } from "#simulator/text"
 import { escapingConsole, setAscii, wrappingConsole } from "../output/console.ts"
 import { exitCodeOf, internalErrorCode } from "../output/json.ts"
@@ -93,7 +93,7 @@ export const parseFlags = Effect.fnUntraced(function* <const Config extends Comm
     CliOutput.layerPresenter({ present: () => Effect.void }),
     CliConfig.layer({ builtIns: [] }),
   )
-  yield* Command.runWith(command, { version: versions.snowglobe })(joinNegatives(args)).pipe(
+  yield* Command.runWith(command, { version: versions.snowglobe })(joinNegatives(joinTokens(args))).pipe(
     Effect.catch((error) => refuse(formatCliError((error._tag === "ShowHelp" && error.errors[0]) || error, []))),
     Effect.provide(silently),
   )
@@ -113,7 +113,7 @@ export const invocationOf = <Name extends string, Input, Shared>(
       Effect.gen(function* () {
         const status = { code: 0 }
         setAscii(false)
-        const ended = yield* execute(joinNegatives(args)).pipe(
+        const ended = yield* execute(joinNegatives(joinTokens(args))).pipe(
           Effect.as(undefined),
           Effect.provideService(ExitStatus, status),
           Effect.catchTags({

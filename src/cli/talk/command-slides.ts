@@ -6,12 +6,11 @@ import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
 import * as Result from "effect/Result"
 import { split } from "shlex"
-import { type Input, type Scenario, withFaultLimits } from "#simulator/run"
+import { type Input, isToken, type Scenario, withFaultLimits } from "#simulator/run"
 import type { SlideContent } from "#ui"
 import * as flags from "../flags.ts"
 import {
   invariantOf,
-  isToken,
   limitsOf,
   openingTimeOf,
   openRecorded,

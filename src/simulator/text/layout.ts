@@ -14,13 +14,26 @@ export const fillLines = (items: readonly string[], separator: string, width: nu
   return lines
 }
 
-/** Wraps text at spaces to `width` columns. A word that is longer than a line stays whole. */
-export const wrap = (text: string, width: number): readonly string[] => fillLines(text.split(" "), " ", width)
+/** Chinese and Japanese have no spaces, so a line may end after any character that no closing punctuation follows. */
+const ideographicBreak =
+  /(?<=[\p{scx=Han}\p{scx=Hiragana}\p{scx=Katakana}，！？：；])(?![\p{M}\p{Po}\p{Pe}\p{Pf}ー])(?<!\p{Ps})/u
+
+/** Joins words into lines. One that is longer than a line stays whole, unless its script has no spaces. */
+export const wrapWords = (words: readonly string[], width: number): string[] =>
+  fillLines(
+    words.flatMap((word) => (widthOf(word) <= width ? word : fillLines(word.split(ideographicBreak), "", width))),
+    " ",
+    width,
+  )
+
+/** Wraps text at spaces to `width` columns, as `wrapWords` does. */
+export const wrap = (text: string, width: number): readonly string[] => wrapWords(text.split(" "), width)
 
 /** Like `wrap`, but splits a word that is longer than a line. Unlike in `wrap-ansi`, that word starts a line. Empty text has no lines. */
 export const wrapHard = (text: string, width: number): readonly string[] => {
+  const fitting = (unit: string) => (widthOf(unit) <= width ? unit : cellsOf(unit).filter(Boolean))
   const piecesOf = (word: string) =>
-    widthOf(word) <= width ? word : fillLines(cellsOf(word).filter(Boolean), "", width)
+    widthOf(word) <= width ? word : fillLines(word.split(ideographicBreak).flatMap(fitting), "", width)
   return fillLines(text.match(/\S+|(?<= ) /gu)?.flatMap((word) => piecesOf(word.trim())) ?? [], " ", width)
 }
 

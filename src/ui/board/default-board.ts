@@ -8,7 +8,7 @@ import {
   clientsBox,
   type LiveBoard,
 } from "#simulator/kit"
-import { plural } from "#simulator/text"
+import { plural, widthOf } from "#simulator/text"
 import { range } from "#simulator/util"
 import { tallyOfCalls } from "./calls.ts"
 import type { LiveCluster } from "./cluster.ts"
@@ -91,7 +91,7 @@ const headingOf = ({ hasClients, roles }: Stage, hasFewStages: boolean): BoardCo
   const title = [names.join(", "), `${names[0]} …`, ""]
   if (!roles.every(({ isGrouped }) => isGrouped)) return { title, weight: 5 }
   const narrow = hasFewStages ? 2 : 3
-  return { title, weight: names.some(({ length }) => length > maxNarrowName) ? narrow + 1 : narrow }
+  return { title, weight: names.some((name) => widthOf(name) > maxNarrowName) ? narrow + 1 : narrow }
 }
 
 // Boxes

@@ -2,8 +2,10 @@
  * The one drawing of a hash ring, which boards and cards share. Lengths are in cell widths. A cell is twice as tall as it is wide, so a
  * ring of radius r covers 2r columns and r rows. A position on the ring is a share of the turn, clockwise from the top.
  */
+
 import { type Colour, type Dial, hueOf } from "#simulator/kit"
 import type { RingView } from "#simulator/run"
+import { widthOf } from "#simulator/text"
 import { range } from "#simulator/util"
 import { type Mark, MarkSheet, type Point, type Rect } from "./marks.ts"
 
@@ -82,7 +84,7 @@ class Lettering {
 
   /** Writes a text at the first of some points that is free, if any. */
   write(points: readonly Point[], span: readonly [text: string, colour: Colour, look?: "bold"]): void {
-    const [{ length }] = span
+    const length = widthOf(span[0])
     const point = points.find((each) => this.#isFree(each, length))
     if (point === undefined) return
     this.reserve(point, length)
@@ -167,7 +169,7 @@ export const drawDial = (sheet: MarkSheet, { ranges, dots, centre, legend }: Dia
   const hasLabelsInside = hole >= holes.hasLabels && labels.length > 0
   drawCentre(lettering, ring, centre, hasLabelsInside ? hole - clearances.centre : hole)
   for (const { at, label, colour } of labels)
-    lettering.write(pointsOfLabel(ring, at, label.length), [label, colour, "bold"])
+    lettering.write(pointsOfLabel(ring, at, widthOf(label)), [label, colour, "bold"])
   for (const { at, glyph, colour } of dots) lettering.write(pointsOfDot(ring, at), [glyph, colour])
 }
 

@@ -1,6 +1,6 @@
 /** The panel below a grid: the timeline of the followed request, beside that of its run with another design. */
 import type { Milestone, TextSpan } from "#simulator/kit"
-import { formatSeconds } from "#simulator/text"
+import { formatSeconds, widthOf } from "#simulator/text"
 import type { NamedJourney } from "./fold.ts"
 import type { MarkSheet, Rect } from "./marks.ts"
 import type { LayoutOptions } from "./options.ts"
@@ -23,7 +23,7 @@ const jointWidth = 4
 const stepsOf = ({ milestones }: NamedJourney, room: number): readonly Step[] => {
   const steps = milestones.flatMap(({ at, label, colour, drop = 0 }): Step[] => {
     const time = `${formatSeconds(at * 1000, 2)} s`
-    return label === undefined ? [] : [{ time, label, colour, drop, width: Math.max(time.length, label.length) }]
+    return label === undefined ? [] : [{ time, label, colour, drop, width: Math.max(time.length, widthOf(label)) }]
   })
   const totalWidth = () => steps.reduce((sum, { width }) => sum + width, jointWidth * (steps.length - 1))
   for (const step of steps.toSorted((a, b) => b.drop - a.drop))
@@ -36,7 +36,7 @@ const drawTimeline = (sheet: MarkSheet, journey: NamedJourney, area: Rect): void
   const steps = stepsOf(journey, area.width)
   let { x } = area
   for (const [nth, { time, label, colour, width }] of steps.entries()) {
-    const joint = nth === steps.length - 1 ? "" : ` ──${"─".repeat(width - label.length)}`
+    const joint = nth === steps.length - 1 ? "" : ` ──${"─".repeat(width - widthOf(label))}`
     sheet.write(x, area.y, [[time, "dim"]])
     sheet.write(x, area.y + 1, [
       [label, colour],
@@ -52,14 +52,14 @@ export const drawJourneys = (sheet: MarkSheet, journey: NamedJourney, compared: 
   const title = compared === undefined ? `the order ${journey.name} ` : `the order ${journey.name}, in both runs `
   sheet.write(x, y, [
     [title, "strong", "bold"],
-    ["─".repeat(Math.max(0, width - title.length)), "border"],
+    ["─".repeat(Math.max(0, width - widthOf(title))), "border"],
   ])
   if (compared === undefined) {
     drawTimeline(sheet, journey, { ...area, y: y + 2 })
     return
   }
   const [earlierName, name] = compared.names
-  const indent = Math.max(earlierName.length, name.length) + 2
+  const indent = Math.max(widthOf(earlierName), widthOf(name)) + 2
   const drawRun = (design: string, own: NamedJourney, top: number) => {
     sheet.write(x, top + 1, [[design, "strong"]])
     drawTimeline(sheet, own, { ...area, x: x + indent, y: top, width: width - indent })

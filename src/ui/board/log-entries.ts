@@ -4,7 +4,9 @@
  *     e1  w1  … w7 ┃w8
  *     epoch 1 ──── lost
  */
+
 import type { LogTable, LogTableRow, TextSpan } from "#simulator/kit"
+import { padEnd, startOf, widthOf } from "#simulator/text"
 import { deepEqual } from "#simulator/util"
 import type { MarkSheet, Rect } from "./marks.ts"
 
@@ -25,7 +27,7 @@ const wideTable = 80
 const widthOfColumns = ({ indexes, rows }: LogTable, room: number): number => {
   const entries = rows.flatMap((row) => row.entries).filter((entry) => entry !== undefined)
   const labels = [...indexes.map(String), ...entries.map(({ glyph }) => glyph)]
-  const widest = Math.max(...labels.map(({ length }) => length))
+  const widest = Math.max(...labels.map(widthOf))
   if (indexes.length * (minWidths.shortLog + 1) <= room) return Math.max(widest, minWidths.shortLog)
   return Math.max(widest, room > wideTable ? minWidths.wideTable : minWidths.usual)
 }
@@ -71,8 +73,8 @@ const notesOf = ({ entries }: LogTableRow, columns: readonly LogColumn[]) => {
 
 /** A note is its longest form that fits, if any, and then a line to the end of its entries. */
 const underlined = ([text, colour = "dim"]: TextSpan, width: number): TextSpan => {
-  const [label = ""] = [text].flat().filter(({ length }) => length <= width)
-  return [`${label} `.padEnd(width, "─").slice(0, width), colour]
+  const [label = ""] = [text].flat().filter((form) => widthOf(form) <= width)
+  return [startOf(`${label} ${"─".repeat(width)}`, width), colour]
 }
 
 const commitMark: TextSpan = ["┃", "strong", "bold"]
@@ -89,7 +91,7 @@ export const drawEntries = (
     const entry = row.entries[nth]
     if (entry === undefined) continue
     if (followsGap) sheet.write(x + offset - gapWidth, y, [["…", "dim"]])
-    sheet.write(x + offset, y, [[entry.glyph.padEnd(width), entry.colour, entry.isMarked ? "chip" : "bold"]])
+    sheet.write(x + offset, y, [[padEnd(entry.glyph, width), entry.colour, entry.isMarked ? "chip" : "bold"]])
     if (index === row.commit) sheet.write(x + offset + width, y, [commitMark])
   }
   if (height < 2) return

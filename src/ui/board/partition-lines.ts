@@ -1,4 +1,5 @@
 /** The one drawing of a partition: a dashed line between its sides, with a label. */
+import { widthOf } from "#simulator/text"
 import { cellsAlong, type MarkSheet, type Point, type Rect } from "./marks.ts"
 import { edgeOf, type PartitionLine, type SidedBox } from "./partitions.ts"
 
@@ -22,9 +23,9 @@ const drawLine = (sheet: MarkSheet, corners: readonly Point[]): void =>
 /** A line gets its label if that fits, and covers no text. */
 const drawLabel = (sheet: MarkSheet, corners: readonly Point[]): void => {
   const { x, y, width } = longestLevelOf(corners)
-  const left = x + Math.min(maxLabelIndent, Math.floor((width - label.length) / 2))
+  const left = x + Math.min(maxLabelIndent, Math.floor((width - widthOf(label)) / 2))
   const coversText = sheet.marks.some(
-    (mark) => mark.kind === "text" && mark.y === y && mark.x < left + label.length && mark.x + mark.width > left,
+    (mark) => mark.kind === "text" && mark.y === y && mark.x < left + widthOf(label) && mark.x + mark.width > left,
   )
   if (left > x && !coversText) sheet.write(left, y, [[label, "bad", "chip"]])
 }

@@ -1,5 +1,7 @@
 /** The rows with which the default board shows what a node stores, and which of its values are stale. */
+
 import type { BoardRow, BoardText, ShownItem, ShownState, TextSpan } from "#simulator/kit"
+import { widthOf } from "#simulator/text"
 import type { LiveCluster } from "./cluster.ts"
 import type { Member } from "./members.ts"
 
@@ -69,7 +71,7 @@ const rowsOfPile = (name: string, items: readonly Look[]): readonly BoardRow[] =
 
 /** A log with wide entries has a line for each, newest first. */
 const rowsOfLog = ({ name, items }: ShownState): readonly BoardRow[] => {
-  if (items.slice(-shortEntries.latest).some(({ label }) => label.length > shortEntries.width))
+  if (items.slice(-shortEntries.latest).some(({ label }) => widthOf(label) > shortEntries.width))
     return items.toReversed().map((item) => lineOf(item, [`${name} ${item.key}`, item.key], item.is))
   const cells = items.map(({ is, label }) => ({ ...looks[is], glyph: `${looks[is].glyph}${label}` }))
   return [{ cells, order: "log", lines: 4 }]

@@ -1,6 +1,6 @@
 /** The strip under every board shows what requests get: their latency over time, and why the latest one has failed. */
 import { assert, type TextSpan } from "#simulator/kit"
-import { formatSeconds } from "#simulator/text"
+import { formatSeconds, widthOf } from "#simulator/text"
 import { formFor, type MarkSheet, type Rect, shortened, widthOfSpans } from "./marks.ts"
 import type { Interval, RequestHistory } from "./request-history.ts"
 
@@ -84,11 +84,11 @@ export const drawRequests = (
   const explanation = explanationOf(words)
   const allCounts = [...latencySpansOf(history, now, words), failureSpanOf(history, explanation !== "")]
   // A cause that is cut short can read as another one, so on a phone it takes the place of the counts.
-  const isCauseAlone = words.cause !== undefined && minBars + 1 + widthOfSpans(allCounts) + explanation.length > width
+  const isCauseAlone = words.cause !== undefined && minBars + 1 + widthOfSpans(allCounts) + widthOf(explanation) > width
   const counts = isCauseAlone ? [] : allCounts
-  const essentialWidth = minBars + 1 + widthOfSpans(counts) + Math.min(essentialExplanation, explanation.length)
-  const hasLabel = label.length + 1 + essentialWidth <= width
-  const barsLeft = hasLabel ? x + label.length + 1 : x
+  const essentialWidth = minBars + 1 + widthOfSpans(counts) + Math.min(essentialExplanation, widthOf(explanation))
+  const hasLabel = widthOf(label) + 1 + essentialWidth <= width
+  const barsLeft = hasLabel ? x + widthOf(label) + 1 : x
   const textRoom = x + width - (barsLeft + minBars + 1)
   const explanationRoom = textRoom - widthOfSpans(counts)
   if (explanationRoom < 0) return

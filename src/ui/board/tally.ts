@@ -1,5 +1,7 @@
 /** The first lines of a board: the promise of its system as an equation, and below it the same numbers as a bar. */
+
 import type { BoardTally, ColouredShare, TextSpan } from "#simulator/kit"
+import { widthOf } from "#simulator/text"
 import { isAlarming, type RunBoard, totalOf } from "./fold.ts"
 import { formFor, type MarkSheet, type Rect } from "./marks.ts"
 
@@ -47,7 +49,7 @@ const drawTitle = (sheet: MarkSheet, { title }: RunBoard, tally: BoardTally, { x
   if (title === undefined) return 0
   const text = isAlarming(tally) ? ` ${title} ✗ ` : ` ${title} `
   sheet.write(x, y, [[text, "accent", "chip"]])
-  return text.length + 1
+  return widthOf(text) + 1
 }
 
 /** Draws the tally at the top of an area. Returns the next free row. */

@@ -3,6 +3,7 @@ import { Box, Transform } from "ink"
 import { useTheme } from "../hooks/use-theme.ts"
 import type { Palette } from "../terminal/ansi.ts"
 import { Canvas, type Size } from "../terminal/canvas.ts"
+import { glyphOf } from "../terminal/glyphs.ts"
 
 const rowOf = ({ width, codes, styles }: Canvas, y: number, { sgr }: Palette): string => {
   let [text, style] = ["", 0]
@@ -11,7 +12,7 @@ const rowOf = ({ width, codes, styles }: Canvas, y: number, { sgr }: Palette): s
       style = styles[at] as number
       text += sgr(style)
     }
-    text += String.fromCharCode(codes[at] as number)
+    text += glyphOf(codes[at] as number)
   }
   return style === 0 ? text.trimEnd() : text + sgr(0)
 }

@@ -12,7 +12,7 @@ export interface SpanProps extends TextProps {
 
 /**
  * One line of text in a role's colour. It is cut instead of wrapped, so it never moves the rows below it. A user's keys and values
- * cannot bring control characters or wide ones into it.
+ * cannot bring control characters into it.
  */
 export const Span = ({ tone = "plain", bold = false, children, ...rest }: SpanProps) => {
   const own = useTheme().textProps(tone)

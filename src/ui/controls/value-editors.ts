@@ -1,6 +1,7 @@
 /** Menu rows that edit a value, and those of a scenario's parameters. */
 
 import * as Record from "effect/Record"
+import { quote } from "#simulator/text"
 import { clamp } from "#simulator/util"
 import type { Commands } from "./commands.ts"
 import type { MenuRow } from "./overlays.ts"
@@ -20,6 +21,11 @@ export class Editable<A> {
     this.#parse = parse
   }
 
+  /** The typed text, if it is no value. It stays, because `1.5` without its dot would be another number. */
+  get mistyped(): string | undefined {
+    return this.#typed !== "" && this.#parse?.(this.#typed) === undefined ? this.#typed : undefined
+  }
+
   /** Returns whether the key has edited the value. */
   readonly edit = (key: string): boolean => {
     if (key === "left" || key === "right") {
@@ -34,12 +40,13 @@ export class Editable<A> {
     return this.#accept(this.#typed + key)
   }
 
-  /** Makes a text the value. Returns false if it is no value. */
+  /** Returns false for a key of the menu, such as `q`, with which no value starts. */
   #accept(typed: string): boolean {
-    const value = this.#parse?.(typed)
-    if (value === undefined) return false
+    if (this.#parse === undefined) return false
+    const value = this.#parse(typed)
+    if (value === undefined && /^[\p{L} /]$/u.test(typed)) return false
     this.#typed = typed
-    this.value = value
+    if (value !== undefined) this.value = value
     return true
   }
 
@@ -56,7 +63,18 @@ export class Editable<A> {
 
 /** An empty text and a lone minus sign count as 0, because the user is still typing. */
 export const parseInteger = (text: string): number | undefined =>
-  /^-?\d{0,12}$/.test(text) ? Number(text) || 0 : undefined
+  /^(?:[+-]?|[+-]?\d{1,12} ?)$/.test(text) ? Number(text) || 0 : undefined
+
+/** Calls `act`, or refuses the first text that is no value. */
+export const unlessMistyped = (
+  controller: Commands,
+  editors: readonly { readonly input: Pick<Editable<unknown>, "mistyped"> }[],
+  act: () => void,
+): void => {
+  const [text] = editors.flatMap(({ input }) => input.mistyped ?? [])
+  if (text === undefined) act()
+  else controller.notify(`${quote(text)} is not a whole number of up to 12 digits.`)
+}
 
 /** The numbers that ← and → offer: both ends of a range, each number up to 10, and then 20, 50, 100 and so on. */
 export const stepsIn = (
@@ -89,11 +107,12 @@ export const parameterRows = (controller: Commands, isWanted = (_name: string) =
     .map((each) => ({ ...each, input: new Editable(each.current, stepsIn(each, each.current), parseInteger) }))
   const act = () => {
     const edited = all.filter(({ current, input }) => input.value !== current)
-    replayWith(controller, Object.fromEntries(edited.map(({ name, input }) => [name, input.value])))
+    const values = Object.fromEntries(edited.map(({ name, input }) => [name, input.value]))
+    unlessMistyped(controller, all, () => replayWith(controller, values))
   }
   return () =>
     all.map(({ name, description, current, input }) => ({
-      label: `${name}=${input.value}`,
+      label: `${name}=${input.mistyped ?? input.value}`,
       description,
       note: input.value === current ? "←→" : `was ${current}`,
       edit: input.edit,

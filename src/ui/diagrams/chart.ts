@@ -1,6 +1,8 @@
 /** Paints stacked areas over time. Each area carries its own label, so there is no legend. */
+
 import { sumAll } from "effect/Number"
 import type { ChartLayer, ChartView } from "#simulator/run"
+import { cellsOf } from "#simulator/text"
 import { clamp, range } from "#simulator/util"
 import { columnsOf } from "../terminal/canvas.ts"
 import { heights } from "../terminal/glyphs.ts"
@@ -176,11 +178,12 @@ class Plot {
     const height = this.#rowsOf(limit.value)
     const row = clamp(Math.floor(height), 0, this.#rows)
     const [y, text] = [this.#yOf(row), ` ${limit.label} `]
-    const length = columnsOf(text)
+    const cells = cellsOf(text)
+    const { length } = cells
     const start = range(0, width - length).findLast((column) => this.#sheet.isFree(left + column, y, length + 2))
     if (start === undefined) this.#sheet.omit(text)
     for (const column of range(0, width).filter((each) => this.#sheet.isFree(left + each, y, 1))) {
-      const letter = start === undefined ? undefined : [...text][column - start]
+      const letter = start === undefined ? undefined : cells[column - start]
       // The line is in the middle of its row. An area fills that cell exactly if it reaches the limit.
       const look = this.#textOn(this.#layerAt(column, height - 1e-9))
       // Without backgrounds, the line would hide that an area just exceeds it.
@@ -203,7 +206,7 @@ class Plot {
     if (!isComplete || this.#peak(0, this.#axis.width) > 0) return
     const [text, y] = ["always 0", this.#yOf(Math.min(1, this.#rows - 1))]
     const x = this.#sheet.centred(this.#axis.left + (this.#axis.width >> 1), text)
-    if (this.#sheet.isClear(x, y, text.length)) this.#sheet.write(x, y, text, "plain")
+    if (this.#sheet.isClear(x, y, columnsOf(text))) this.#sheet.write(x, y, text, "plain")
   }
 
   /** Labels a layer where it is thickest: inside it if there is room, and otherwise above the stack. */

@@ -3,8 +3,7 @@
 import { hueOf } from "#simulator/kit"
 import type { Tone } from "#simulator/run"
 import { clamp, range } from "#simulator/util"
-import { type Canvas, columnsOf, type Rect } from "../terminal/canvas.ts"
-import { cellOf } from "../terminal/glyphs.ts"
+import { type Canvas, columnsOf, printable, type Rect } from "../terminal/canvas.ts"
 import { backgroundOf, type ColourRole, has, on, type Style, style } from "../terminal/theme.ts"
 
 export type Position = readonly [x: number, y: number]
@@ -62,7 +61,7 @@ export class Sheet {
     const width = columnsOf(text)
     let room = 0
     while (room < width && this.isFree(x + room, y, 1)) room++
-    if (room < width || [...text].some((glyph) => !isDrawable(glyph))) this.omit(text)
+    if (room < width || printable(text) !== text) this.omit(text)
     this.canvas.text(x, y, text, look, room)
     this.reserve(x, y, room)
     return x + width
@@ -108,8 +107,6 @@ export class Sheet {
 }
 
 export const pinWidth = 3
-
-const isDrawable = (glyph: string): boolean => cellOf(glyph.codePointAt(0) ?? 0) === glyph.codePointAt(0)
 
 /** A numbered tone has the colour that the same number has on a board. */
 export const inkOf = (tone: Tone): ColourRole => (typeof tone === "number" ? hueOf(tone) : tone)

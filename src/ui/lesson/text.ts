@@ -1,6 +1,6 @@
 /** Breaks the text of a lesson into rows. The run gets the rows that are left, so a screen needs their number before Ink lays it out. */
 import { blankLine, formatHeadline, type RuleHeadline, type TutorLine } from "#lessons"
-import { wrapHard } from "#simulator/text"
+import { padEnd, wrapHard } from "#simulator/text"
 import type { StyledLine } from "../scene.ts"
 import { columnsOf } from "../terminal/canvas.ts"
 
@@ -42,7 +42,7 @@ export const rowsOfText = (lines: readonly TutorLine[], width: number, isRoomy: 
     // Align the text of all prefixed lines between two gaps.
     const indent = isInline ? 0 : prefixWidth(others.slice(others.lastIndexOf(blankLine, nth) + 1))
     return wrapWithUnits(isInline ? `${lead} ${text}` : text, width - indent).map((line, row) => [
-      { text: (row === 0 ? lead : "").padEnd(indent), look: isInline || look === "plain" ? "mark" : look },
+      { text: padEnd(row === 0 ? lead : "", indent), look: isInline || look === "plain" ? "mark" : look },
       { text: isInline && row === 0 ? line.slice(lead.length) : line, look },
     ])
   })

@@ -12,7 +12,7 @@ import {
   traceOperation,
   withNamesOf,
 } from "#simulator/run"
-import { formatMillis, formatSeconds, maskData } from "#simulator/text"
+import { formatMillis, formatSeconds, maskData, padEnd, widthOf } from "#simulator/text"
 import type { DetailPage } from "../controls/overlays.ts"
 import { formatActor } from "../controls/trace-list.ts"
 import type { StyledLine } from "../scene.ts"
@@ -24,10 +24,10 @@ type Describe = (entry: Entry) => string
 
 /** Returns the width of the node column. */
 const actorWidth = (run: FormattableRun, entries: readonly Entry[]): number =>
-  entries.reduce((max, entry) => Math.max(max, formatActor(run, entry).length), 0)
+  entries.reduce((max, entry) => Math.max(max, widthOf(formatActor(run, entry))), 0)
 
 const formatEvent = (run: FormattableRun, entry: Entry, describe: Describe, width: number): string =>
-  `${formatSeconds(entry.at).padStart(8)}  ${formatActor(run, entry).padEnd(width)}  ${describe(entry)}`.trimEnd()
+  `${formatSeconds(entry.at).padStart(8)}  ${padEnd(formatActor(run, entry), width)}  ${describe(entry)}`.trimEnd()
 
 /** Returns an event and its chain of causes, newest first. */
 const causesOf = ({ trace }: FormattableRun, index: number): readonly Entry[] => {

@@ -1,6 +1,6 @@
 /** The home screen: the systems on the left, what the selected one offers on the right, and the description of the selection below. */
 import { Box, Spacer } from "ink"
-import { beside, wrapHard } from "#simulator/text"
+import { beside, padEnd, wrapHard } from "#simulator/text"
 import { Panel } from "../components/panel.tsx"
 import { Screen } from "../components/screen.tsx"
 import { Cell, Chip, Lines, Row, Span } from "../components/text.tsx"
@@ -120,7 +120,7 @@ const Rows = ({ scene: { title, rows, chosen }, width, height, onRow }: HomeProp
             </Cell>
             {index === chosen ? (
               <Cell tone="focus" bold inverse>
-                {` ${concept}${hook}`.padEnd(room + 1)}
+                {padEnd(` ${concept}${hook}`, room + 1)}
               </Cell>
             ) : (
               <Cell width={room + 1}>

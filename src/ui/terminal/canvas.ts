@@ -1,12 +1,13 @@
 /**
- * The canvas: a grid of cells, each with a code point and a style, and the drawing primitives for pictures. All drawing is clipped,
+ * The canvas: a grid of cells, each with the code of a glyph and a style, and the drawing primitives for pictures. All drawing is clipped,
  * including by the enclosing canvases of `within`, so a view cannot overwrite its neighbour. Coordinates are in cells from the
  * canvas's top left corner.
  */
 
+import { cellsOf, widthOf } from "#simulator/text"
 import type { Rect } from "#ui/board"
 import { type ColourLevel, hasBackgrounds } from "./ansi.ts"
-import { cellOf, glyphs } from "./glyphs.ts"
+import { codeOf, covered, glyphOf, glyphs } from "./glyphs.ts"
 import { type Style, type StyleId, showsOnBlank, styleId } from "./theme.ts"
 
 export type { Rect }
@@ -35,38 +36,36 @@ interface GridPlace {
 
 const space = 0x20
 
-/** Zero-width characters: controls, format characters and combining marks. */
-const zeroWidth = /[\p{Cc}\p{Cf}\p{Mn}\p{Me}]/u
-
-const codeOf = (glyph: string): number => cellOf(glyph.codePointAt(0) ?? space)
-
 const ellipsis = codeOf(glyphs.ellipsis)
 
 /** Resets the style of a blank if it is invisible, so that identical-looking blanks cause no terminal output. */
 const shownStyle = (code: number, style: number): number => (code === space && !showsOnBlank(style) ? 0 : style)
 
-const isPlain = (code: number): boolean => code >= space && code < 0x7f
-
-/** Whether a code point has zero width. The first two tests avoid the regular expression for common characters. */
-const isZeroWidth = (code: number): boolean =>
-  !isPlain(code) && cellOf(code) !== code && zeroWidth.test(String.fromCodePoint(code))
+const controls = /[\p{Cc}\p{Bidi_Control}]/gu
 
 /** Returns the width of text, in columns. */
-export const columnsOf = (text: string): number => {
-  let columns = 0
-  for (let at = 0; at < text.length; at++) {
-    const code = text.codePointAt(at) ?? space
-    if (code > 0xffff) at++
-    if (!isZeroWidth(code)) columns++
-  }
-  return columns
+export const columnsOf = (text: string): number => widthOf(text.replace(controls, ""))
+
+/** The cells in which a canvas shows text. */
+const shownCells = (text: string): readonly string[] => cellsOf(text.replace(controls, ""))
+
+/** Returns text as a canvas would show it. */
+export const printable = (text: string): string => (/^[ -~]*$/.test(text) ? text : shownCells(text).join(""))
+
+/** The code of a text's first glyph, for one cell. */
+const narrowCodeOf = (text: string): number => {
+  const [glyph = " ", next] = shownCells(text)
+  return codeOf(next === "" ? "?" : glyph)
 }
 
-/** Returns text as a canvas would show it, with one character for each of its `columnsOf`. */
-export const printable = (text: string): string =>
-  text.replace(/[^ -~]/gu, (glyph) =>
-    isZeroWidth(glyph.codePointAt(0) ?? 0) ? "" : String.fromCharCode(codeOf(glyph)),
-  )
+/** Blanks a wide character that lies across the left edge of the cell `at`, because half of one cannot be shown. */
+const separateAt = ({ codes }: Grid, at: number): void => {
+  if (codes[at] !== covered) return
+  let [from, to] = [at, at]
+  while (codes[from] === covered) from--
+  while (codes[to] === covered) to++
+  codes.fill(space, from, to)
+}
 
 const whole = (width: number, height: number, level: ColourLevel = "truecolor"): GridPlace => ({
   grid: {
@@ -109,7 +108,7 @@ export class Canvas {
     return hasBackgrounds(this.#place.grid.level)
   }
 
-  /** The code points of the whole grid, row by row. */
+  /** The codes of the whole grid, row by row. */
   get codes(): Uint32Array {
     return this.#place.grid.codes
   }
@@ -137,7 +136,7 @@ export class Canvas {
 
   /** Paints the first glyph of a string. */
   put(x: number, y: number, glyph: string, style: Style = "plain"): void {
-    this.#set(x, y, codeOf(glyph), styleId(style))
+    this.#set(x, y, narrowCodeOf(glyph), styleId(style))
   }
 
   /** Replaces the style of every cell, as a function of its current style and position. */
@@ -154,13 +153,15 @@ export class Canvas {
 
   fill(rect: Rect, glyph: string, style: Style = "plain"): void {
     const { grid, x, y, left, top, right, bottom } = this.#place
-    const code = codeOf(glyph)
+    const code = narrowCodeOf(glyph)
     const id = shownStyle(code, styleId(style))
     const from = Math.max(left, x + rect.x)
     const to = Math.min(right, x + rect.x + rect.width)
     const end = Math.min(bottom, y + rect.y + rect.height)
     if (from >= to) return
     for (let row = Math.max(top, y + rect.y); row < end; row++) {
+      separateAt(grid, row * grid.width + from)
+      separateAt(grid, row * grid.width + to)
       grid.codes.fill(code, row * grid.width + from, row * grid.width + to)
       grid.styles.fill(id, row * grid.width + from, row * grid.width + to)
     }
@@ -175,37 +176,38 @@ export class Canvas {
   toString(): string {
     const { grid, x, y } = this.#place
     const codeAt = (column: number, row: number) =>
-      (column >= 0 && column < grid.width && grid.codes[row * grid.width + column]) || space
+      (column >= 0 && column < grid.width ? grid.codes[row * grid.width + column] : undefined) ?? space
     const lineOf = (row: number) =>
-      String.fromCodePoint(...Array.from({ length: this.width }, (_, nth) => codeAt(x + nth, row)))
+      Array.from({ length: this.width }, (_, nth) => glyphOf(codeAt(x + nth, row))).join("")
     return Array.from({ length: this.height }, (_, nth) => lineOf(y + nth).trimEnd()).join("\n")
   }
 
-  #set(x: number, y: number, code: number, style: number): void {
-    const place = this.#place
-    const column = place.x + x
-    const row = place.y + y
-    if (column < place.left || column >= place.right || row < place.top || row >= place.bottom) return
-    const at = row * place.grid.width + column
-    place.grid.codes[at] = code
-    place.grid.styles[at] = shownStyle(code, style)
+  /** Paints a glyph that is `columns` wide. One that would be clipped in half is left out. */
+  #set(x: number, y: number, code: number, style: number, columns = 1): void {
+    const { grid, left, top, right, bottom } = this.#place
+    const column = this.#place.x + x
+    const row = this.#place.y + y
+    if (column < left || column + columns > right || row < top || row >= bottom) return
+    const at = row * grid.width + column
+    separateAt(grid, at)
+    separateAt(grid, at + columns)
+    for (let nth = 0; nth < columns; nth++) {
+      grid.codes[at + nth] = nth === 0 ? code : covered
+      grid.styles[at + nth] = shownStyle(code, style)
+    }
   }
 
   /** Writes text into at most `room` cells. If it is truncated, the last cell is an ellipsis. */
   #write(x: number, y: number, text: string, style: number, room: number): number {
     if (room <= 0) return 0
-    let columns = 0
-    for (let at = 0; at < text.length; at++) {
-      const code = text.codePointAt(at) ?? space
-      if (code > 0xffff) at++
-      if (isZeroWidth(code)) continue
-      if (columns === room) {
-        this.#set(x + columns - 1, y, ellipsis, style)
-        return columns
-      }
-      this.#set(x + columns, y, isPlain(code) ? code : cellOf(code), style)
-      columns++
+    const cells = shownCells(text)
+    for (let at = 0; at < Math.min(room, cells.length); ) {
+      let end = at + 1
+      while (cells[end] === "") end++
+      if (end <= room) this.#set(x + at, y, codeOf(cells[at] as string), style, end - at)
+      at = end
     }
-    return columns
+    if (cells.length > room) this.#set(x + room - 1, y, ellipsis, style)
+    return Math.min(room, cells.length)
   }
 }

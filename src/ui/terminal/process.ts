@@ -1,5 +1,6 @@
 /** Guards the process while the UI runs: it wraps the streams for Ink, holds back console output, and watches for reasons to exit. */
-import { asciiOf } from "./glyphs.ts"
+import { cellsOf } from "#simulator/text"
+import { asciiOf, codeOf } from "./glyphs.ts"
 
 /** Returns a stream with some methods replaced. */
 export const overriding = <Stream extends object>(stream: Stream, methods: object): Stream =>
@@ -10,8 +11,13 @@ export const overriding = <Stream extends object>(stream: Stream, methods: objec
     },
   })
 
+/** Each cell gets one character, so that the columns stay. An accent belongs to the character before it. */
 const toAscii = (text: string): string =>
-  text.replace(/\P{ASCII}/gu, (glyph) => String.fromCharCode(asciiOf(glyph.charCodeAt(0))))
+  text.replace(/[ -~]?\P{ASCII}+/gu, (run) =>
+    cellsOf(run)
+      .map((cell) => String.fromCharCode(asciiOf(codeOf(cell))))
+      .join(""),
+  )
 
 /** Wraps stdout, so that each glyph becomes its ASCII fallback, including those of Ink's own borders. */
 export const inAscii = (stdout: NodeJS.WriteStream): NodeJS.WriteStream =>
