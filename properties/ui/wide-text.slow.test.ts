@@ -18,7 +18,7 @@ const sentence = "故障转移之后，新的主节点没有收到已经确认�
 const Words = RpcGroup.make(Rpc.make("say", { success: Schema.String }))
 
 /** The screens of a run that has stopped at its violation, and of its card. */
-const screensWith = (node: string, invariant: string, description: string): readonly string[] => {
+const screensWith = (node: string, invariant: string, because: string): readonly string[] => {
   const system = defineSystem({
     name: "wide",
     description: "A server responds.",
@@ -26,7 +26,7 @@ const screensWith = (node: string, invariant: string, description: string): read
     calls: Words,
     client: client(Words, node),
     invariants: {
-      [invariant]: always(description, ({ on, check }) => on(Events.successes(Words), () => check(false, () => node))),
+      [invariant]: always("A rule.", ({ on, check }) => on(Events.successes(Words), () => check(false, () => because))),
     },
   })
   const scenario = defineScenario({ system, name: "wide/flaw", expects: "violated" })

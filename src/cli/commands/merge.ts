@@ -17,6 +17,9 @@ import { sourceChecker } from "../sources.ts"
 import { accept, find, refuse } from "../usage.ts"
 import { root } from "./root.ts"
 
+/** How many missing shards an error names. */
+const maxNamed = 10
+
 const batchOf = ({ batch, runs, of }: Shard): string => JSON.stringify([batch, runs, of])
 
 export const merge = Command.make(
@@ -67,7 +70,12 @@ export const merge = Command.make(
         (nth) => shards.every((each) => each.nth !== nth) && runRangeOf({ ...first, nth }).from <= sum.last,
       )
       return yield* refuse(
-        `missing shard ${listed(missing.map((nth) => `${nth}/${of}`))}; pass the file of every shard`,
+        `missing shard ${listed(
+          missing
+            .slice(0, maxNamed)
+            .map((nth) => `${nth}/${of}`)
+            .concat(missing.length > maxNamed ? `${missing.length - maxNamed} more` : []),
+        )}; pass the file of every shard`,
       )
     }
     const outcome = yield* shakeInPool(scenario, { ...searchDefaults, batch, load, sum, onProgress: () => {} })

@@ -5,7 +5,7 @@ import * as Result from "effect/Result"
 import * as Schema from "effect/Schema"
 import { SweepAggregator, type SweepChunk, SweepResult } from "#search"
 import { formatFileError, readJson } from "#simulator/files"
-import { canonicalJson, type Scenario, writeOutput } from "#simulator/run"
+import { canonicalJson, type Scenario, sizeLimits, writeOutput } from "#simulator/run"
 import { plural, quote } from "#simulator/text"
 import { codeHash } from "../code-hash.ts"
 import { exitCodes } from "../output/json.ts"
@@ -21,16 +21,18 @@ const maxShards = 10_000
 /** How many runs `merge` repeats in all, unless there are more shards than that. */
 const maxSamples = 16
 
+const upTo = (maximum: number) => Schema.Int.check(Schema.isBetween({ minimum: 1, maximum }))
+
 const Shard = Schema.Struct({
   format: Schema.Literal(shardFormat),
   /** What its runs depend on, starting with the hash of the code. */
   sources: Schema.Array(Source),
   batch: BatchRequest,
   /** How many runs the whole batch has. */
-  runs: Schema.Int,
+  runs: upTo(sizeLimits.runs),
   /** This is shard `nth` of `of`, counted from 1. */
-  nth: Schema.Int,
-  of: Schema.Int,
+  nth: upTo(maxShards),
+  of: upTo(maxShards),
   swept: SweepResult,
   /** Whether the scripted run gave the same trace before and after the other runs. */
   isRepeatable: Schema.Boolean,

@@ -94,6 +94,11 @@ const withBullet = (beat: TalkStep | undefined, bullet: string, note: string): R
 const noteMark = /\s#/
 const bulletMark = /^[-*•]\s+/
 
+export const maxTalkBytes = 1024 * 1024
+/** The limit on slides and bullets together. A slide such as `run` builds its input at once. */
+const maxTalkLines = 2000
+const maxLineLength = 10_000
+
 /** Parses a talk. An error message starts with the line number. */
 export const parseTalk = (
   text: string,
@@ -103,8 +108,12 @@ export const parseTalk = (
 ): Result.Result<readonly TalkStep[], string> =>
   Result.gen(function* () {
     const beats: TalkStep[] = []
-    for (const [nth, written] of text.split("\n").entries()) {
-      if (/^\s*(#|$)/.test(written)) continue
+    const lines = [...text.split("\n").entries()].filter(([, written]) => !/^\s*(#|$)/.test(written))
+    if (lines.length > maxTalkLines)
+      return yield* Result.fail(`${lines.length} slides and bullets exceed the limit of ${maxTalkLines}`)
+    for (const [nth, written] of lines) {
+      if (written.length > maxLineLength)
+        return yield* Result.fail(`line ${nth + 1}: ${written.length} characters exceed the limit of ${maxLineLength}`)
       const [line = "", ...notes] = written.split(noteMark).map((part) => part.trim())
       const note = notes.join(" #")
       const beat = bulletMark.test(line)

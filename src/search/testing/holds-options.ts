@@ -1,10 +1,12 @@
 /** The options of `holds`, and their validation. */
+
 import * as Duration from "effect/Duration"
 import * as Option from "effect/Option"
 import type * as fc from "fast-check"
 import { type ExhaustiveKind, exhaustiveKinds } from "#search"
 import { type Design, type FaultOptions, Is } from "#simulator/kit"
 import type { AnySystem, Input, Scenario } from "#simulator/run"
+import { withLimit } from "#simulator/run"
 import { optionShapesOf } from "./options.ts"
 
 /**
@@ -51,7 +53,7 @@ export interface HoldsOptions<Chosen = Design> extends fc.Parameters<[Input]> {
 export const shapeOf = (subject: Scenario | AnySystem) =>
   Is.struct<HoldsOptions>({
     ...optionShapesOf("holds", subject),
-    numRuns: Is.count,
+    numRuns: withLimit("runs", Is.count),
     unknown: Is.oneOf("allow"),
     token: Is.string,
     corpus: Is.string,

@@ -443,8 +443,9 @@ export class FaultInjector {
       const { trace, now } = this.#simulation
       const healed = core.filter((id) => this.#directory.node(id)?.gone !== true)
       const entry = trace.append(now, Kind.calm, 0, -1, -1, 0, -1, { core: healed })
+      const inCore = new Set(core)
       for (const node of this.#directory.nodes) {
-        if (!node.client && !core.includes(node.id)) node.gone = true
+        if (!node.client && !inCore.has(node.id)) node.gone = true
       }
       this.#endTogether([...this.#active])
       this.#isRecovering = true

@@ -2,6 +2,7 @@
 
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
+import { formatInteger } from "#simulator/text"
 import type { FaultKind } from "#simulator/world"
 import type { DefinitionCheck } from "./errors.ts"
 import { strictDesign, strictParameters } from "./known-names.ts"
@@ -12,6 +13,16 @@ import type { BootContext, ClientSpec, NodeSpec, ParameterRange, ParameterValues
 export type AnyNodeContext = NodeContext<string, Readonly<Record<never, never>>, string>
 type AnyGroup = NodeGroup<AnyNodeContext, number | string>
 export type AnyNodes = Readonly<Record<string, ValueOrFactory<AnyNodeContext, NodeProgram> | AnyGroup>>
+
+/** The limit on the nodes of a system, and on its clients. */
+const maxNodes = 20_000
+
+/** The ids under which a node or client sees the nodes. */
+interface Roster {
+  readonly nodes: AnyNodeContext["nodes"]
+  /** The role of each node, and its index in that role. */
+  readonly places: ReadonlyMap<string, { readonly role: string; readonly index: number }>
+}
 
 const regions = ["east", "west", "north"] as const
 
@@ -29,8 +40,12 @@ export class NodeLayout {
   /** Caches keyed by the parameter object, which all nodes and clients of a run share. */
   readonly #parameters = new WeakMap<ParameterValues, ParameterValues>()
   readonly #nodes = new WeakMap<ParameterValues, readonly NodeSpec[]>()
+  /** The nodes of a run share their list of peers too. Without this cache, their starts would take quadratic time. */
+  readonly #rosters = new WeakMap<readonly string[], Roster & { readonly size: ParameterValues }>()
+  readonly #expect: DefinitionCheck
 
   constructor(nodes: AnyNodes, parameters: Readonly<Record<string, ParameterRange>>, expect: DefinitionCheck) {
+    this.#expect = expect
     this.roles = Object.keys(nodes)
     this.#groups = Object.fromEntries(
       Object.entries(nodes).map(([role, spec]) => [role, isGroup(spec) ? spec : { count: 1, program: spec }]),
@@ -49,13 +64,20 @@ export class NodeLayout {
       reserved === undefined,
       `a node is named "${reserved}", but c1, c2 and so on are the clients; choose another name`,
     )
-    const duplicate = ids.find((id, nth) => ids.indexOf(id) !== nth)
+    const [duplicate] = [...Map.groupBy(ids, String).values()].find(({ length }) => length > 1) ?? []
     expect(duplicate === undefined, `two nodes are named "${duplicate}"; node names must be unique`)
   }
 
   /** Resolves a count that is a number or the name of a parameter. */
-  numberOf(count: number | string, size: ParameterValues): number {
-    return typeof count === "number" ? count : (this.parameters(size)[count] ?? 0)
+  numberOf(what: "nodes" | "clients", count: number | string, size: ParameterValues): number {
+    const number = typeof count === "number" ? count : (this.parameters(size)[count] ?? 0)
+    this.#checkLimit(what, number)
+    return number
+  }
+
+  #checkLimit(what: string, count: number): void {
+    if (count > maxNodes)
+      this.#expect(false, `${formatInteger(count)} ${what} exceed the limit of ${formatInteger(maxNodes)}`)
   }
 
   /** All parameters, as a user's callback gets them. */
@@ -73,11 +95,14 @@ export class NodeLayout {
   idsOf(role: string, size: ParameterValues): readonly string[] {
     const { count = 0, names } = this.group(role)
     if (names !== undefined) return valueOrResult(names, this.parameters(size))
-    return count === 1 ? [role] : Array.from({ length: this.numberOf(count, size) }, (_, nth) => `${role}${nth + 1}`)
+    return count === 1
+      ? [role]
+      : Array.from({ length: this.numberOf("nodes", count, size) }, (_, nth) => `${role}${nth + 1}`)
   }
 
   nodes(size: ParameterValues): readonly NodeSpec[] {
     const known = this.#nodes.get(size) ?? this.#placed(size)
+    this.#checkLimit("nodes", known.length)
     this.#nodes.set(size, known)
     return known
   }
@@ -113,17 +138,32 @@ export class NodeLayout {
     )
   }
 
+  #rosterOf({ peers, parameters: size }: ClientSpec): Roster {
+    const known = this.#rosters.get(peers)
+    if (known?.size === size) return known
+    const specs = this.nodes(size)
+    const byRole = Map.groupBy(peers.slice(0, specs.length), (_, nth) => specs[nth]?.role)
+    // All nodes share these lists, so a change by one would reach the others without a message.
+    const lists = this.roles.map((role) => [role, Object.freeze(byRole.get(role) ?? [])] as const)
+    const places = new Map(lists.flatMap(([role, ids]) => ids.map((id, index) => [id, { role, index }] as const)))
+    const roster = { size, nodes: Object.fromEntries(lists), places }
+    this.#rosters.set(peers, roster)
+    return roster
+  }
+
+  roleOf(node: BootContext): string {
+    return this.#rosterOf(node).places.get(node.id)?.role as string
+  }
+
   /** Builds the `NodeContext` of a node or client. */
   contextOf(spec: ClientSpec & Partial<BootContext>): AnyNodeContext {
-    const { id, peers, parameters: size, design, bootstrap = false, replaced = false } = spec
-    const placed = this.nodes(size).map(({ role }, nth) => ({ role, id: peers[nth] as string }))
-    const ofRole = (role: string) => placed.flatMap((each) => (each.role === role ? [each.id] : []))
-    const own = placed.find((each) => each.id === id)
+    const { id, parameters: size, design, bootstrap = false, replaced = false } = spec
+    const { nodes, places } = this.#rosterOf(spec)
     return {
       id,
       // Clients are numbered from 1.
-      index: own === undefined ? Number(/\d+$/.exec(id)?.[0] ?? 1) - 1 : ofRole(own.role).indexOf(id),
-      nodes: Object.fromEntries(this.roles.map((role) => [role, ofRole(role)])),
+      index: places.get(id)?.index ?? Number(/\d+$/.exec(id)?.[0] ?? 1) - 1,
+      nodes: { ...nodes },
       parameters: this.parameters(size),
       design: strictDesign(design) as AnyNodeContext["design"],
       bootstrap: bootstrap,

@@ -18,7 +18,8 @@ export const permanentLossesOf = (scenario: Scenario, input: Input): readonly Pe
   })
   const regions = Map.groupBy(resolveSetup(scenario, input).nodes, ({ region }) => region)
   return [...regions].flatMap(([region, nodes]) => {
-    const lost = nodes.map(({ id }) => id).filter((id) => !input.core.includes(id))
+    const core = new Set(input.core)
+    const lost = nodes.map(({ id }) => id).filter((id) => !core.has(id))
     const isWholeRegion = regions.size > 1 && lost.length > 1 && lost.length === nodes.length
     return isWholeRegion ? [loss("power", region, lost)] : lost.map((id) => loss("crash", id, [id]))
   })

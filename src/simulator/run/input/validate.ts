@@ -9,23 +9,26 @@ import { targetsOf, validateDesignAndSize } from "../resolve.ts"
 import type { Scenario } from "../scenario/scenario.ts"
 import { checkFault, formatFault, formatTime, nextOrdinal, parseFaults } from "./fault-syntax.ts"
 import { type Input, maxRunMicros } from "./input.ts"
+import { whyTooDeep, whyTooLarge } from "./size-limits.ts"
 
 /** Checks that an input is valid for a scenario. Returns a one-line error, or undefined. */
 export const validateInput = (scenario: Scenario, input: Input): string | undefined => {
-  const error = validateDesignAndSize(scenario, input)
+  const error = whyTooLarge(input) ?? validateDesignAndSize(scenario, input)
   if (error !== undefined) return error
   const targets = targetsOf(scenario, input)
   for (const fault of input.faults) {
     const line = checkFault(fault, targets)
     if (line !== undefined) return line
   }
-  const unknownNode = input.core.find((node) => !targets.nodes.includes(node))
+  const [nodes, clients] = [new Set(targets.nodes), new Set(targets.clients)]
+  const unknownNode = input.core.find((node) => !nodes.has(node))
   if (unknownNode !== undefined)
     return formatUnknownName(unknownNode, targets.nodes, "node", " in the input's core (the nodes that recover)")
   const read = Schema.decodeUnknownOption(scenario.system.call)
   for (const { id, client, call } of input.operations) {
-    if (!targets.clients.includes(client))
-      return formatUnknownName(client, targets.clients, "client", ` in operation ${quote(id)}`)
+    if (!clients.has(client)) return formatUnknownName(client, targets.clients, "client", ` in operation ${quote(id)}`)
+    const depth = whyTooDeep(call)
+    if (depth !== undefined) return depth
     if (Option.isNone(read(call))) return `operation ${quote(id)} is not a valid call for ${scenario.name}`
   }
   return input.until > maxRunMicros
@@ -100,6 +103,8 @@ export const withFaults = (
     }
   }
   const added = addFaults(input, faults)
+  const excess = whyTooLarge(added)
+  if (excess !== undefined) return Result.fail(excess)
   const until = endIsGiven ? input.until : added.until
   return Result.succeed({ ...added, calmAt: Math.min(added.calmAt, until), until })
 }

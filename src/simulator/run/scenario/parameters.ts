@@ -23,7 +23,8 @@ export const resizeInput = (scenario: Scenario, input: Input, fixed = scenario.f
   const next = { ...input, size: applyConstraints(scenario, { ...input.size, ...fixed }, free) }
   const before = targetsOf(scenario, input).nodes
   const after = targetsOf(scenario, next).nodes
-  const core = after.filter((id) => input.core.includes(id) || !before.includes(id))
+  const [inCore, existed] = [new Set(input.core), new Set(before)]
+  const core = after.filter((id) => inCore.has(id) || !existed.has(id))
   const renamed = (id: string) => (!after.includes(id) && after.includes(`${id}a`) ? `${id}a` : id)
   const faults = input.faults.map((fault) => ({ ...fault, target: fault.target.replace(/[\w.]+/g, renamed) }))
   return { ...next, core, faults }
