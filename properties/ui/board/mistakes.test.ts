@@ -70,3 +70,7 @@ it("reads the getters of a board that is an instance of a class", () => {
   }
   expect(boardOf(() => new Drawn()).strip.label).toBe("jobs")
 })
+
+it("accepts a row that a condition has left out", () => {
+  expect(draw(withRow(false)).columns[0]?.boxes?.[0]?.rows).toHaveLength(2)
+})

@@ -14,6 +14,15 @@ const including = (fields: Readonly<Record<string, Is.Shape>>, ...required: read
   },
 })
 
+/** JavaScript leaves a part out with `condition && part`. */
+const orFalse = (shape: Is.Shape): Is.Shape => ({
+  ...Is.either(
+    shape,
+    Is.shape("false", (value) => value === false),
+  ),
+  name: shape.name,
+})
+
 const isText = (value: unknown): boolean => [value].flat().every((each) => typeof each === "string")
 const text = Is.shape("a string, or a list of shorter alternatives", isText)
 const span = Is.shape(
@@ -28,8 +37,12 @@ const [spans, shares] = [Is.list(span), Is.list(share)]
 const cells = Is.list(including({ glyph: Is.string }, "glyph"))
 
 const rowFields = { left: spans, right: spans, meter: shares, levels: shares, cells }
-const rows = Is.list(including({ ...rowFields, list: Is.list(including(rowFields)) }))
-const box = including({ id: Is.string, nodes: Is.list(Is.string), title: text, note: text, rows }, "id", "rows")
+const rows = Is.list(orFalse(including({ ...rowFields, list: Is.list(including(rowFields)) })))
+const box = including(
+  { id: Is.string, nodes: Is.list(Is.string), title: text, note: orFalse(text), rows },
+  "id",
+  "rows",
+)
 const dial = including(
   { ranges: cells, dots: cells, centre: Is.list(spans), legend: spans },
   "ranges",
@@ -86,7 +99,7 @@ export const checkedBoard = (system: string, board: BoardSpec): BoardSpec => {
     }
   return blamed((watch) => {
     const own = board({ ...watch, on: (events, handle) => watch.on(events, blamed(handle)) })
-    if (own === undefined) return undefined
+    if (!own) return undefined
     Is.checked(live, own, "its result")
     const checked = {
       draw: blamed((followed?: string) => Is.checked(picture, own.draw(followed), "draw()")),
