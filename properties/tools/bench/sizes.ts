@@ -1,48 +1,36 @@
-/** How the cost of a run grows with its nodes. */
-import * as Effect from "effect/Effect"
-import { Rpc, RpcGroup } from "effect/rpc"
-import { always, client, defineScenario, defineSystem, Events, run, serve } from "../../../src/index.ts"
-import { assertCount, type Effort, median, medianRatio, sideBySide, type Workload } from "./measure.ts"
+/** How the time of a whole command grows with the nodes of its system. */
+import { execFileSync } from "node:child_process"
+import { fileURLToPath } from "node:url"
+import { inSources } from "./commands.ts"
+import { type Effort, eachRound, median, medianRatio } from "./measure.ts"
 import type { Table } from "./table.ts"
 
-const Pings = RpcGroup.make(Rpc.make("ping"))
+const system = fileURLToPath(new URL("idle-nodes.ts", import.meta.url))
 
-/** Defines and runs a system whose nodes are idle, apart from the one that the clients call. */
-const runsWith = (count: number): Workload => ({
-  name: `${count.toLocaleString("en")} nodes`,
-  run: (runs) => {
-    for (let nth = 0; nth < runs; nth++) {
-      const system = defineSystem({
-        name: "pings",
-        description: "Each node responds to a ping.",
-        nodes: { server: { count, program: serve(Pings, { ping: () => Effect.void }) } },
-        calls: Pings,
-        client: client(Pings, "server1"),
-        invariants: {
-          responds: always("A ping succeeds.", ({ on, check }) =>
-            on(Events.successes(Pings), () => check(true, String)),
-          ),
-        },
-      })
-      const scenario = defineScenario({ system })
-      assertCount("calls that succeeded", run(scenario, scenario.script(1)).calls.succeeded, 12)
-    }
-    return runs
-  },
-})
+/** It throws unless the run holds. */
+const secondsWith = (nodes: number): number => {
+  const before = performance.now()
+  execFileSync(process.execPath, [inSources("bin/snowglobe"), "run", "pings/storm", "--load", system], {
+    env: { ...process.env, NODES: `${nodes}` },
+  })
+  return (performance.now() - before) / 1000
+}
 
-/** The limit on the cost of 10× the nodes. It is a requirement, and not a measured ratio. */
+/** The limit on the time of 10× the nodes. It is a requirement, and not a measured ratio. */
 const maxGrowth = 12
 
-export const sizes = async (effort: Effort): Promise<Table> => {
-  const [few, many] = [runsWith(1000 * effort.commandShare), runsWith(10_000 * effort.commandShare)]
-  const [small = [], large = []] = await sideBySide([few, many], effort)
+export const sizes = async ({ rounds, commandShare }: Effort): Promise<Table> => {
+  // A user runs the compiled package.
+  execFileSync(process.execPath, [inSources("setup/prepare.js")])
+  const [few, many] = [1000 * commandShare, 10_000 * commandShare]
+  const pairs = Array.from(eachRound(rounds), () => ({ small: secondsWith(few), large: secondsWith(many) }))
+  const [small, large] = [pairs.map(({ small }) => small), pairs.map(({ large }) => large)]
   return {
-    title: "CPU time of defining a system and running it once. The ratio compares the two sizes.",
-    unit: "ms",
+    title: "Real time of snowglobe run, including its start. The ratio compares the two sizes.",
+    unit: "s",
     rows: [
-      { name: few.name, value: median(small) / 1e6 },
-      { name: many.name, value: median(large) / 1e6, ratio: { value: medianRatio(large, small), limit: maxGrowth } },
+      { name: `${few} nodes`, value: median(small) },
+      { name: `${many} nodes`, value: median(large), ratio: { value: medianRatio(large, small), limit: maxGrowth } },
     ],
   }
 }
