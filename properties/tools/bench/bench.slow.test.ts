@@ -106,8 +106,7 @@ it.each(Object.entries(groups).filter(([name]) => name !== "express" && name !==
     onTestFinished(() => progress.mockRestore())
     const { rows } = await group(minimal)
     expect(progress).toHaveBeenCalledWith(expect.stringMatching(/^measuring 1\//))
-    if (name === "commands" || name === "grading")
-      expect(rows.map(({ ratio }) => ratio)).toEqual([undefined, undefined])
+    if (name === "commands") expect(rows.map(({ ratio }) => ratio)).toEqual([undefined, undefined])
     else if (name === "nodes") expect(rows.map(({ ratio }) => ratio?.limit)).toEqual([undefined, 12])
     else expect(rows.filter(({ ratio }) => ratio !== undefined).length).toBeGreaterThanOrEqual(3)
     for (const number of rows.flatMap(({ value, ratio }) => [value, ...Object.values(ratio ?? {})])) {

@@ -1,7 +1,6 @@
 /** How long a teacher waits for `snowglobe grade`. Half of the submissions are right, and so need all their runs. */
-import { execFileSync } from "node:child_process"
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs"
-import { tmpdir } from "node:os"
+import { execFileSync, spawnSync } from "node:child_process"
+import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { withProgress } from "../progress.ts"
 import { inSources } from "./commands.ts"
@@ -20,36 +19,88 @@ const monitor = (successes: number): string => `export const startMonitor = (reg
 }
 `
 
-const timeGrading = (students: number, runs: number): Row => {
-  const cwd = mkdtempSync(join(tmpdir(), "snowglobe-bench-"))
+const exercise = inSources("../demos/exercises/failover")
+
+interface Cost {
+  readonly seconds: number
+  /** The peak of the command's own process. Each worker checks one answer, and has its own limit. */
+  readonly kilobytes: number
+}
+
+const printsPeak = `data:text/javascript,process.on("exit", () => console.error(process.resourceUsage().maxRSS))`
+
+const execute = (cwd: string, ...args: readonly string[]) => {
+  const before = performance.now()
+  const command = ["--import", printsPeak, inSources("bin/snowglobe"), ...args]
+  const { status, stdout, stderr } = spawnSync(process.execPath, command, { cwd, encoding: "utf8" })
+  return { status, stdout, seconds: (performance.now() - before) / 1000, kilobytes: Number(/\d+\s*$/.exec(stderr)) }
+}
+
+/** Measures work on a class, in which each student has a copy of the exercise. It lies in the clone, so that it can import the library. */
+const withClass = (students: number, measure: (folder: string) => Cost): Cost => {
+  mkdirSync(inSources("../.snowglobe"), { recursive: true })
+  const folder = mkdtempSync(inSources("../.snowglobe/class-"))
   try {
     for (let nth = 0; nth < students; nth++) {
-      mkdirSync(join(cwd, `class/${nth}`), { recursive: true })
-      writeFileSync(join(cwd, `class/${nth}/exercise.ts`), monitor(nth % 2 === 0 ? 8 : 3))
+      cpSync(exercise, join(folder, `class/${nth}/failover`), { recursive: true })
+      writeFileSync(join(folder, `class/${nth}/failover/exercise.ts`), monitor(nth % 2 === 0 ? 8 : 3))
     }
-    const args = ["grade", inSources("../demos/exercises/failover"), "class", "--runs", `${runs}`, "--json"]
-    const before = performance.now()
-    const json = execFileSync(process.execPath, [inSources("bin/snowglobe"), ...args], { cwd, encoding: "utf8" })
-    const seconds = (performance.now() - before) / 1000
-    const graded: readonly { readonly points: number }[] = JSON.parse(json).students
-    assertCount("right submissions", graded.filter(({ points }) => points === 1).length, students / 2)
-    return { name: `grade failover, ${students} submissions`, value: seconds }
+    return measure(folder)
   } finally {
-    rmSync(cwd, { recursive: true })
+    rmSync(folder, { recursive: true })
   }
 }
+
+const grade = (students: number, ...flags: readonly string[]): Cost =>
+  withClass(students, (folder) => {
+    const cost = execute(folder, "grade", exercise, "class", "--json", ...flags)
+    const graded: readonly { readonly points: number }[] = JSON.parse(cost.stdout).students
+    assertCount("right submissions", graded.filter(({ points }) => points === 1).length, students / 2)
+    return cost
+  })
+
+const checkOneByOne = (students: number, ...flags: readonly string[]): Cost =>
+  withClass(students, (folder) => {
+    const all = Array.from({ length: students }, (_, nth) =>
+      execute(folder, "check", `class/${nth}/failover`, ...flags),
+    )
+    assertCount("right answers", all.filter(({ status }) => status === 0).length, students / 2)
+    return { seconds: all.reduce((sum, { seconds }) => sum + seconds, 0), kilobytes: 0 }
+  })
 
 export const grading = async ({ commandShare }: Effort): Promise<Table> => {
   // A user runs the compiled package.
   execFileSync(process.execPath, [inSources("setup/prepare.js")])
-  const classes = [10, 100].map((students) => 2 * Math.ceil((students * commandShare) / 2))
-  const runs = Math.max(30, Math.ceil(1000 * commandShare))
+  const [few = 0, many = 0] = [10, 100].map((students) => 2 * Math.ceil((students * commandShare) / 2))
+  const runs = ["--runs", `${Math.max(30, Math.ceil(1000 * commandShare))}`]
+  const jobs = {
+    [`${few} submissions`]: () => grade(few, ...runs),
+    "a large class": () => grade(many, ...runs),
+    "one core": () => grade(few, ...runs, "--jobs", "1"),
+    "one check after another": () => checkOneByOne(few, ...runs),
+  }
+  const [small, large, serial, checks] = Array.from(
+    withProgress("measuring", Object.entries(jobs), ([name]) => name),
+    ([, measure]) => measure(),
+  ) as [Cost, Cost, Cost, Cost]
+  const row = (name: string, { seconds }: Cost, value: number, limit: number): Row => ({
+    name,
+    value: seconds,
+    ratio: { value, limit },
+  })
   return {
-    title: "Real time of grading a class on all cores. It depends on the machine, and so has no limit.",
+    title: "Real time of grade failover, on an idle machine. The name of a row says what its ratio compares.",
     unit: "s",
-    rows: Array.from(
-      withProgress("measuring", classes, (students) => `${students} submissions`),
-      (students) => timeGrading(students, runs),
-    ),
+    rows: [
+      { name: `${few} submissions`, value: small.seconds },
+      row(
+        `${many} submissions: time for each, against ${few}`,
+        large,
+        large.seconds / many / (small.seconds / few),
+        1.1,
+      ),
+      row(`${many} submissions: peak memory, against ${few}`, large, large.kilobytes / small.kilobytes, 1.2),
+      row(`${few} submissions on one core, against check`, serial, serial.seconds / checks.seconds, 1),
+    ],
   }
 }
