@@ -114,6 +114,13 @@ it.each(["main.ts", "other.mjs", "tsconfig.json"])("--load names %s if it is in 
   expect([code, err]).toEqual([3, [expect.stringContaining(`${name}: it is not UTF-8 text; save it as UTF-8`)]])
 })
 
+it("--load names the byte order mark of a package.json that its compiler cannot read", async () => {
+  const project = join(folder, `project-${++count}`)
+  writeFiles(project, { "main.ts": "export {}", "package.json": resaved["a byte order mark"]("{}") })
+  const { code, err } = await runCli("list", "--load", join(project, "main.ts"))
+  expect([code, err]).toEqual([3, [expect.stringMatching(/package\.json: save it .* without a byte order mark$/)]])
+})
+
 it("replay names the command that reads a shard", async () => {
   expect((await runCli("replay", shard)).err).toEqual([expect.stringContaining("snowglobe merge")])
 })
