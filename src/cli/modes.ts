@@ -50,7 +50,7 @@ const table: readonly Row[] = [
   ["lesson",    "prove save tui plain", "load ascii prove"],
   ["lesson",    "save",                 "save"],
   ["lesson",    "tui plain",            "tui faults picks"],
-  ["lesson",    "plain",                "answers repair"],
+  ["lesson",    "plain",                "answers repair first-repair"],
 
   ["check",     "plain",                "load ascii seed runs watchdog time max-memory"],
 

@@ -252,6 +252,29 @@ export const examples: Readonly<Record<string, readonly unknown[]>> = {
   "View.labelFor": [Fact, callback],
   "View.labels": [Calls, { read: callback }, { read: callback }],
 
+  defineAssignment: [
+    [
+      { exercise: "failover", points: 6 },
+      { lesson: "quorums", points: 3 },
+    ],
+  ],
+  defineCourse: [{ title: text, description: text, lessons: ["quorums"] }],
+  defineExercise: [callback],
+  defineInvariantExercise: [
+    {
+      inputs: whole(fc.nat()),
+      correct: { name: "correct", statesOf: callback },
+      flawed: [{ name: "flawed", statesOf: callback }],
+      harmIn: callback,
+      excuseFor: callback,
+      sizeOf: callback,
+      noun: "state",
+      runs: 1,
+      flawedShare: 1,
+      summary: [text],
+    },
+  ],
+
   addSibling: [row, sibling],
   mergeRows: [row, row],
   removeSiblings: [row, row.vector],
