@@ -49,6 +49,12 @@ describe("bullets", () => {
     expect(parse(...lines)).toMatchObject({ success: [{ note: "Pause. Draw it." }] })
   })
 
+  it("keep the number of an operation", () => {
+    expect(parse("slide Why?", "- Write #1 is lost. # Pause.")).toMatchObject({
+      success: [{ bullets: ["Write #1 is lost."], note: "Pause." }],
+    })
+  })
+
   it("are each shown whole, also if the list is longer than the screen", async () => {
     const bullets = Array.from({ length: 14 }, (_, nth) => `- ${"word ".repeat(20)}end${nth}.`)
     const screens = await screensOf(["slide Many", ...bullets])

@@ -101,12 +101,13 @@ export const linesOfResult = (lesson: Lesson, result: LessonResult): readonly Tu
   const verdict = repair.isRight ? passes : fails
   const whose = repair.isCorrected ? "Your first choice was wrong. Your last choice" : "Your choice"
   const chosen = repair.given && `${whose} ${quoted(lesson.repairs, repair.given)} ${verdict}.`
-  const fix = lineOf(lesson.repairsAreTests === true ? "Test" : "Fix", repair, chosen ?? "Skipped.")
+  const label = lesson.repairsAreTests === true ? "Test" : "Fix"
+  const fix = lineOf(label, repair, chosen ?? "Skipped.")
   return [
     { text: `Your result: ${formatTally(result)}`, look: "strong" },
     ...answers,
     lineOf("Challenge", challenge, won ?? "You have not reached the goal with a solution of your own."),
-    repair.isCorrected ? { ...fix, look: "warn" } : fix,
+    repair.isCorrected ? { ...fix, lead: `~ ${label}`, look: "warn" } : fix,
   ]
 }
 

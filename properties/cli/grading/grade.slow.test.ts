@@ -113,6 +113,16 @@ it("writes Gradescope's results for one submission, and replaces its own file", 
   })
 })
 
+it("reads capital letters in a lesson's answers, and says what it cannot read", async () => {
+  write({
+    "typed.ts": readFileSync("homework.ts", "utf8").replace(/.*exercise:.*\n/g, ""),
+    "typed/ed/lesson.txt": lesson("B").replace("n1@", "n9@"),
+  })
+  const { json } = await runCliJson("grade", "typed.ts", "typed")
+  expect(json.students).toMatchObject([{ points: 2, parts: [{ reason: "2 of 3 right, partly not understood" }] }])
+  expect(readFileSync("feedback/ed.txt", "utf8")).toMatch(/Not understood: .*n9/)
+})
+
 it("grades the file that a student saves from the terminal, and gives no points for a corrected fix", async () => {
   write({ "lessons.ts": readFileSync("homework.ts", "utf8").replace(/.*exercise:.*\n/g, ""), "class/di/notes": "" })
   const save = ["lesson", "async-replication", "--save", "class/di/async-replication.txt"]

@@ -45,7 +45,7 @@ it.each([
   [{ "also-wrong": "A.", wrong: flawed }, /^No fix .* \(word=also-wrong\) fails on this input too\.$/],
   [{ "also-wrong": "A.", fine: "B.", wrong: flawed }, /^word=fine: B\.$/],
   [{ rude: "A.", wrong: flawed }, /^No fix .* \(word=rude\) violates polite on this input\.$/],
-  [{ wrong: "A.", other: flawed }, /^No fix .* already has the default design\.$/],
+  [{ wrong: "A.", other: flawed }, /^No fix .* has the default one, so its code must change\.$/],
 ])("with the values %j, FIX matches %s", (values, expected) => {
   expect(fixOf(values)).toMatch(expected)
 })

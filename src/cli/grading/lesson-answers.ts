@@ -1,11 +1,13 @@
 /** A lesson is handed in as a text file with the command that the lesson prints. The command is parsed, and never run. */
 import { parseArgs } from "node:util"
 import * as Option from "effect/Option"
+import * as Result from "effect/Result"
 import { split } from "shlex"
 import {
   countRight,
   formatResult,
   formatTally,
+  gradeAttempt,
   hasAnswers,
   type Lesson,
   type LessonRunner,
@@ -16,6 +18,7 @@ import {
 import { withLoadFlags } from "#simulator/run"
 import { escapeControls } from "#simulator/text"
 import { finish } from "#simulator/util"
+import { validateAnswers } from "../lesson/answers.ts"
 import type { PartOutcome } from "./outcome.ts"
 import { filesNamed, type SubmittedFile } from "./submissions.ts"
 
@@ -34,11 +37,17 @@ const submissionOf = (words: readonly string[]): Submission => {
   const { answers, faults, picks, repair, "first-repair": firstRepair } = values
   const solution = faults ?? picks
   return {
-    ...(typeof answers === "string" && { answers }),
+    ...(typeof answers === "string" && { answers: answers.toLowerCase() }),
     ...(typeof solution === "string" && { solution }),
-    ...(typeof repair === "string" && { repair }),
-    ...(typeof firstRepair === "string" && { firstRepair }),
+    ...(typeof repair === "string" && { repair: repair.toLowerCase() }),
+    ...(typeof firstRepair === "string" && { firstRepair: firstRepair.toLowerCase() }),
   }
+}
+
+/** Why parts of a submission cannot be read. They earn nothing, as a skipped part does. */
+const mistakesIn = (runner: LessonRunner, lesson: Lesson, given: Submission): readonly string[] => {
+  const attempt = given.solution === undefined ? Result.void : gradeAttempt(runner, lesson, given.solution)
+  return [validateAnswers(lesson, given), attempt].flatMap((each) => (each._tag === "Failure" ? each.failure : []))
 }
 
 /** Each question, the challenge and the fix earn an equal share of the points. */
@@ -55,11 +64,10 @@ export const gradeLesson = (
   const result = finish(resultInSlices(runner, lesson, given))
   const [right, all] = countRight(result)
   const share = right / all
-  const lines = [
-    ...formatResult(lesson, result),
-    "",
-    `See the runs: ${withLoadFlags(submissionCommand(lesson, given), load)}`,
-  ]
-  const feedback = lines.map(escapeControls)
-  return share === 1 ? { status: "right", feedback } : { status: "wrong", reason: formatTally(result), share, feedback }
+  const mistakes = mistakesIn(runner, lesson, given).map((why) => `Not understood: ${why}`)
+  const closing =
+    mistakes.length > 0 ? mistakes : [`See the runs: ${withLoadFlags(submissionCommand(lesson, given), load)}`]
+  const feedback = [...formatResult(lesson, result), "", ...closing].map(escapeControls)
+  const reason = `${formatTally(result)}${mistakes.length > 0 ? ", partly not understood" : ""}`
+  return share === 1 ? { status: "right", feedback } : { status: "wrong", reason, share, feedback }
 }

@@ -33,7 +33,7 @@ export const findLesson = (lessons: readonly Lesson[], typed: string): Result.Re
       )
   const hint = suggestion === undefined ? "" : `did you mean ${suggestion}? `
   return Result.fail(
-    `there is no lesson ${quote(typed)}; ${hint}choose a number from 1 to ${lessons.length}, or a name from snowglobe lesson`,
+    `there is no lesson ${quote(typed)}; ${hint}choose a number from 1 to ${lessons.length}, or a name from snowglobe lesson, or add --load FILE for your own`,
   )
 }
 

@@ -92,6 +92,8 @@ const withBullet = (beat: TalkStep | undefined, bullet: string, note: string): R
 
 /** A `#` inside a word is not a note: it occurs in the target of a fault, such as `n1->n2#w1`, and in titles. */
 const noteMark = /\s#/
+/** A bullet is prose, which may name operation `#1`. */
+const noteMarkOfBullet = /\s#(?!\d)/
 const bulletMark = /^[-*•]\s+/
 
 export const maxTalkBytes = 1024 * 1024
@@ -114,7 +116,9 @@ export const parseTalk = (
     for (const [nth, written] of lines) {
       if (written.length > maxLineLength)
         return yield* Result.fail(`line ${nth + 1}: ${written.length} characters exceed the limit of ${maxLineLength}`)
-      const [line = "", ...notes] = written.split(noteMark).map((part) => part.trim())
+      const [line = "", ...notes] = written
+        .split(bulletMark.test(written.trim()) ? noteMarkOfBullet : noteMark)
+        .map((part) => part.trim())
       const note = notes.join(" #")
       const beat = bulletMark.test(line)
         ? withBullet(beats.pop(), line.replace(bulletMark, ""), note)

@@ -300,7 +300,8 @@ export const describeMissingFix = (
   }
   if (choicesOf(scenario, input).length === 0) return undefined
   const defaults = resetsOf(scenario, input).at(-1)
-  if (defaults === undefined) return "No fix is known: this run already has the default design."
+  if (defaults === undefined)
+    return "No fix is known among the designs: this run has the default one, so its code must change."
   const { outcome, violated } = attemptOf(defaults, attempts) ?? {}
   const subject = `No fix is known: the default design (${spellDesign(defaults)})`
   return outcome === "trades" ? `${subject} violates ${violated} on this input.` : `${subject} fails on this input too.`
