@@ -143,6 +143,41 @@ it("grades the file that a student saves from the terminal, and gives no points 
   expect(await runCli(...command.split(" "))).toMatchObject({ code: 1 })
 })
 
+it("finds a lesson's answers among other mentions of its command", async () => {
+  write({
+    "typed.ts": readFileSync("homework.ts", "utf8").replace(/.*exercise:.*\n/g, ""),
+    "typed/instructions/answers.txt": lesson("b"),
+    "typed/instructions/README.txt": "Run npx snowglobe lesson async-replication --save answers.txt\n",
+    "typed/none/README.txt": "npx snowglobe lesson async-replication\n",
+    "typed/requoted/answers.txt": lesson("b") + lesson("b").replaceAll("'", '"'),
+    "typed/two/answers.txt": lesson("a") + lesson("b"),
+    "typed/wrapped/answers.txt": lesson("b").replace("--faults", "\\\r\n  --faults"),
+  })
+  expect((await runCliJson("grade", "typed.ts", "typed")).json.students).toMatchObject([
+    { student: "instructions", points: 3 },
+    { student: "none", parts: [{ status: "not started" }] },
+    { student: "requoted", points: 3 },
+    { student: "two", parts: [{ status: "ambiguous" }] },
+    { student: "wrapped", points: 3 },
+  ])
+})
+
+it("counts copies with other line ends as one, and does not quote a passed design as the cause of unknown", async () => {
+  const answer = rule(isSorted)
+  write({ "ends/al/exercise.ts": answer, "ends/al/copy/exercise.ts": answer.replace("\n", "\r\n") })
+  // In this run, the flawed design happens to do no harm.
+  const check = readFileSync("order/check.ts", "utf8").replace(/inputs: .*/, "inputs: fc.constant([1]),")
+  write({ "harmless/check.ts": check, "harmless/exercise.ts": answer })
+  const { out, err } = await runCli("grade", "harmless", "ends", "--runs", "1")
+  expect(out).toMatch(/al +0\/1 +unknown/)
+  expect(err).toContainEqual(expect.stringContaining("al, harmless: the result is unknown"))
+})
+
+it("does not accept the whole counterexample as a shrunk one", async () => {
+  expect(await runCli("lesson", "shrinking", "--picks", "abcdefgh")).toMatchObject({ code: 1 })
+  expect(await runCli("lesson", "shrinking", "--picks", "efg")).toMatchObject({ code: 2 })
+})
+
 it("prefers the teacher's lesson to a built-in one of the same name", async () => {
   write({
     "renamed.ts": `import { defineAssignment } from "snowglobe/exercises"

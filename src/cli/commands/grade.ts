@@ -64,8 +64,9 @@ const gradeAll = (students: readonly Student[], parts: readonly GradedPart[], jo
     student.outcomes.set(part, outcome)
     done++
     // These two need a decision of the teacher.
-    if (outcome.status === "ambiguous" || outcome.status === "unknown")
-      yield* note(`${student.name}, ${part.name}: ${outcome.feedback[0]}`)
+    const subject = `${student.name}, ${part.name}`
+    if (outcome.status === "ambiguous") yield* note(`${subject}: ${outcome.feedback[0]}`)
+    if (outcome.status === "unknown") yield* note(`${subject}: the result is unknown; read the feedback`)
   })
   return Effect.forEach(tasks, gradeOne, { concurrency: jobs, discard: true }).pipe(
     Effect.raceFirst(Effect.forever(Effect.andThen(showProgress, Effect.sleep("250 millis")))),

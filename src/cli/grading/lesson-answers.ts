@@ -22,18 +22,13 @@ import { validateAnswers } from "../lesson/answers.ts"
 import type { PartOutcome } from "./outcome.ts"
 import { filesNamed, type SubmittedFile } from "./submissions.ts"
 
-/** The flags of each command for this lesson in a student's text files. */
-export const commandsFor = ({ name }: Lesson, folder: string): readonly SubmittedFile[] =>
-  filesNamed(/\.txt$/i, folder).flatMap(({ path, text }) =>
-    Array.from(text.matchAll(/\bsnowglobe lesson +('[^'\n]*'|\S+)(.*)/g)).flatMap(([, word, args = ""]) =>
-      word === name || word === `'${name}'` ? { path, text: args.trim() } : [],
-    ),
-  )
-
-const submissionOf = (words: readonly string[]): Submission => {
+/** The answers in the flags of a command. It is undefined if a quote is not closed. */
+const submissionOf = (args: string): Submission | undefined => {
+  const words = Option.getOrUndefined(Option.liftThrowable(split)(args))
+  if (words === undefined) return undefined
   const flag = { type: "string" } as const
   const options = { answers: flag, faults: flag, picks: flag, repair: flag, "first-repair": flag }
-  const { values } = parseArgs({ args: [...words], options, strict: false })
+  const { values } = parseArgs({ args: words, options, strict: false })
   const { answers, faults, picks, repair, "first-repair": firstRepair } = values
   const solution = faults ?? picks
   return {
@@ -42,6 +37,18 @@ const submissionOf = (words: readonly string[]): Submission => {
     ...(typeof repair === "string" && { repair: repair.toLowerCase() }),
     ...(typeof firstRepair === "string" && { firstRepair: firstRepair.toLowerCase() }),
   }
+}
+
+/** The flags of each different answer to this lesson in a student's text files. A command without answers counts only if there is no other. */
+export const commandsFor = ({ name }: Lesson, folder: string): readonly SubmittedFile[] => {
+  const all = filesNamed(/\.txt$/i, folder).flatMap(({ path, text }) =>
+    Array.from(text.replaceAll("\\\n", "").matchAll(/\bsnowglobe lesson +('[^'\n]*'|\S+)(.*)/g)).flatMap(
+      ([, word, args = ""]) => (word === name || word === `'${name}'` ? { path, text: args.trim() } : []),
+    ),
+  )
+  const answered = all.filter(({ text }) => hasAnswers(submissionOf(text) ?? {}))
+  const different = new Map(answered.map((each) => [JSON.stringify(submissionOf(each.text)), each]))
+  return answered.length === 0 ? all.slice(0, 1) : [...different.values()]
 }
 
 /** Why parts of a submission cannot be read. They earn nothing, as a skipped part does. */
@@ -57,9 +64,8 @@ export const gradeLesson = (
   args: string,
   load: readonly string[],
 ): PartOutcome => {
-  const words = Option.liftThrowable(split)(args)
-  if (Option.isNone(words)) return { status: "does not load", feedback: ["A quote in the command is not closed."] }
-  const given = submissionOf(words.value)
+  const given = submissionOf(args)
+  if (given === undefined) return { status: "does not load", feedback: ["A quote in the command is not closed."] }
   if (!hasAnswers(given)) return { status: "not started", feedback: ["The command has no answers."] }
   const result = finish(resultInSlices(runner, lesson, given))
   const [right, all] = countRight(result)

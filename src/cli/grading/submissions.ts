@@ -18,7 +18,7 @@ export const entriesOf = (
   return { students: students.toSorted(byName), others: names.filter((name) => !students.includes(name)) }
 }
 
-/** A file of a student. Its path is relative to the student's folder. */
+/** A file of a student. Its path is relative to the student's folder, and its lines end in `\n`. */
 export interface SubmittedFile {
   readonly path: string
   readonly text: string
@@ -32,7 +32,8 @@ export const filesNamed = (pattern: RegExp, folder: string, under = ""): readonl
     .flatMap((entry) => {
       const path = join(under, entry.name)
       if (entry.isDirectory()) return filesNamed(pattern, folder, path)
-      return entry.isFile() && pattern.test(entry.name) ? { path, text: decodeText(readBytes(join(folder, path))) } : []
+      if (!entry.isFile() || !pattern.test(entry.name)) return []
+      return { path, text: decodeText(readBytes(join(folder, path))).replace(/\r\n?/g, "\n") }
     })
 
 const declaredIn = (text: string, declaration: RegExp): readonly string[] =>
