@@ -56,6 +56,33 @@ it.for(["n1", "n2"])("has no count that reaches across an outage of %s", (node) 
   expect(countIn(after, /─ ping ─+▶/)).toBe(20)
 })
 
+it("has no count that reaches across a different fact of a type that the invariant cites", () => {
+  const Probed = Schema.TaggedStruct("Probed", { result: Schema.String })
+  const results = [...Array(5).fill("ok"), ...Array(10).fill("failed"), ...Array(8).fill("ok")]
+  const system = defineSystem({
+    name: "probes",
+    description: "A node probes another.",
+    nodes: { n1: Effect.forEach(results, (result) => Effect.delay(record(Probed, { result }), 100)) },
+    invariants: {
+      few: always("There are few probes.", ({ on, check }) => {
+        const all: Parameters<typeof check>[2][] = []
+        on(facts(Probed), (_, at) =>
+          check(
+            all.push(at) < results.length,
+            "too many probes",
+            ...all.filter((_, nth) => results[nth] !== results[nth + 1]),
+          ),
+        )
+      }),
+    },
+  })
+  const scenario = defineScenario({ system, script: { calls: [], calmAt: 9000, until: 10_000 } })
+  const lines = formatReport(reportOf(findingOf(run(scenario, scenario.script(1)))), { version: "0" })
+  const rows = lines.filter((line) => /^ +\d+ +■/.test(line))
+  const drawn = rows.flatMap((row) => Array(countIn(row, /■/)).fill(row.includes("failed") ? "failed" : "ok"))
+  expect(drawn, rows.join("\n")).toEqual(results)
+})
+
 it("numbers the faults by their time, in the list and in the diagram", () => {
   const report = reportFor(8, "bounce:n2@650,pause:n1@210+50")
   expect(report).toMatch(/① pause n1.*② restart n2.*① is paused.*② down/s)
