@@ -72,7 +72,7 @@ it("the tutorial gives its table, a gradebook, and feedback whose command replay
 it("a bad submission earns nothing, and affects no other", async () => {
   const bad: Readonly<Record<string, readonly [code: string, status: string, feedback: string]>> = {
     buffers: [rule("const kept = []; for (;;) kept.push(Buffer.alloc(1e7, 1))"), "does not end", "500 MB"],
-    exits: [rule(`console.log("right"); process.exit(0); ${isSorted}`), "does not end", "exited"],
+    exits: [rule(`console.log("right"); process.exit(0); ${isSorted}`), "does not end", "calls process.exit"],
     "exits at once": [`process.exit(0)\n${rule(isSorted)}`, "does not load", "process.exit"],
     helper: [`const todo = () => { throw new Error('TODO') }\n${rule("return todo()")}`, "not started", "TODO"],
     solution: ['export { invariant } from "./solution.ts"', "does not load", "solution.ts"],
@@ -90,6 +90,15 @@ it("a bad submission earns nothing, and affects no other", async () => {
       parts: [{ status, feedback: expect.stringContaining(text) }],
     })),
   )
+})
+
+it("check names process.exit in an algorithm, even if the answer catches its error", async () => {
+  const answer = accepts("try { process.exit(0) } catch {} return incoming > stored")
+  write({ "quits/check.ts": readFileSync("accept/check.ts", "utf8"), "quits/exercise.ts": answer })
+  expect(await runCli("check", "quits", "--runs", "5")).toMatchObject({
+    code: 1,
+    out: expect.stringContaining("the answer calls process.exit"),
+  })
 })
 
 it("check ends a rule that loops", async () => {

@@ -13,7 +13,6 @@ import { designOf } from "../output/json.ts"
 import { buildReport, withBudget } from "../output/report.ts"
 import { searchDefaults } from "../pool/pool.ts"
 import type { AnswerRequest, FromWorker, WorkerSetup } from "../pool/worker-process.ts"
-import { exit } from "../process/ownership.ts"
 import { UsageError } from "../usage.ts"
 import type { PartOutcome, PartStatus } from "./outcome.ts"
 
@@ -75,8 +74,6 @@ const defaultExportOf = async ({ file, copy }: AnswerRequest): Promise<unknown> 
 /** Loads an answer, and returns the function that checks it. */
 const prepare = async (request: AnswerRequest, alive: Heartbeat): Promise<() => PartOutcome> => {
   const exported = await defaultExportOf(request)
-  // Loading has disabled it, but an answer that calls it must not pass.
-  process.exit = () => exit(1)
   if (exported instanceof StatedInvariant) {
     const grader = await RuleGrader.of(exported.exercise, request.seed, request.runs, alive)
     return () => checkRule(exported, grader)
@@ -97,17 +94,26 @@ const failureToLoad = (error: unknown): PartOutcome => {
   return at < 0 ? outcome("does not load", line) : outcome("not started", line.slice(at))
 }
 
+/** An answer that calls `process.exit` must not pass, even if it catches the error. A real exit is impossible inside a run's sandbox. */
+const outcomeOf = (check: () => PartOutcome): PartOutcome => {
+  let exited: PartOutcome | undefined
+  process.exit = () => {
+    exited = outcome("does not end", "the check ended without a verdict: the answer calls process.exit")
+    throw new Error("process.exit")
+  }
+  try {
+    const checked = check()
+    return exited ?? checked
+  } catch (error) {
+    return exited ?? outcome("unknown", `there is no verdict because of an error: ${error}`)
+  }
+}
+
 /** Returns the function that executes the worker's only task. */
 export const taskExecutor = async ({ answer }: WorkerSetup, alive: Heartbeat): Promise<() => FromWorker> => {
   assert(answer !== undefined, "this worker was started for an answer")
   // The watchdog starts with the first heartbeat, and the top level of the answer may loop.
   alive(0)
   const check = await prepare(answer, alive).catch((error: unknown) => () => failureToLoad(error))
-  return () => {
-    try {
-      return { _tag: "checkedAnswer", outcome: check() }
-    } catch (error) {
-      return { _tag: "checkedAnswer", outcome: outcome("unknown", `there is no verdict because of an error: ${error}`) }
-    }
-  }
+  return () => ({ _tag: "checkedAnswer", outcome: outcomeOf(check) })
 }
