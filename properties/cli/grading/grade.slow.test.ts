@@ -154,15 +154,15 @@ it("grades the file that a student saves from the terminal, and gives no points 
 
 it("finds a lesson's answers among other mentions of its command", async () => {
   write({
-    "typed.ts": readFileSync("homework.ts", "utf8").replace(/.*exercise:.*\n/g, ""),
-    "typed/instructions/answers.txt": lesson("b"),
-    "typed/instructions/README.txt": "Run npx snowglobe lesson async-replication --save answers.txt\n",
-    "typed/none/README.txt": "npx snowglobe lesson async-replication\n",
-    "typed/requoted/answers.txt": lesson("b") + lesson("b").replaceAll("'", '"'),
-    "typed/two/answers.txt": lesson("a") + lesson("b"),
-    "typed/wrapped/answers.txt": lesson("b").replace("--faults", "\\\r\n  --faults"),
+    "mentions.ts": readFileSync("homework.ts", "utf8").replace(/.*exercise:.*\n/g, ""),
+    "mentions/instructions/answers.txt": lesson("b"),
+    "mentions/instructions/README.txt": "Run npx snowglobe lesson async-replication --save answers.txt\n",
+    "mentions/none/README.txt": "npx snowglobe lesson async-replication\n",
+    "mentions/requoted/answers.txt": lesson("b") + lesson("b").replaceAll("'", '"'),
+    "mentions/two/answers.txt": lesson("a") + lesson("b"),
+    "mentions/wrapped/answers.txt": lesson("b").replace("--faults", "\\\r\n  --faults"),
   })
-  expect((await runCliJson("grade", "typed.ts", "typed")).json.students).toMatchObject([
+  expect((await runCliJson("grade", "mentions.ts", "mentions")).json.students).toMatchObject([
     { student: "instructions", points: 3 },
     { student: "none", parts: [{ status: "not started" }] },
     { student: "requoted", points: 3 },
