@@ -1,11 +1,16 @@
 /** Tests that the benchmarks do the work that they report. No test here asserts a duration. */
 
 import { spawnSync } from "node:child_process"
+import { mkdtempSync, readFileSync, rmSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
 import { fileURLToPath } from "node:url"
 import * as fc from "fast-check"
 import { describe, expect, it, onTestFinished, vi } from "vitest"
 import { topics } from "#systems"
+import { writeFiles } from "../../support/folders.ts"
 import { callsOnBareEffect, rawHeap, ringOnBareEffect, sleepersOnBareEffect } from "./baselines.ts"
+import { drift } from "./drift.ts"
 import { groups, runLimits } from "./groups.ts"
 import {
   Countdown,
@@ -115,6 +120,19 @@ it.each(Object.entries(groups).filter(([name]) => name !== "express" && name !==
   },
 )
 
+it("a comparison with another clone runs the same search there, once for each pair", () => {
+  const other = mkdtempSync(join(tmpdir(), "snowglobe-other-"))
+  onTestFinished(() => rmSync(other, { recursive: true }))
+  const command = `require("node:fs").appendFileSync(__dirname + "/calls", process.argv.slice(2).join(" ") + "\\n")
+    console.log('{"runs":2}')`
+  writeFiles(other, { "src/setup/prepare.js": "", "src/bin/snowglobe": command })
+  const { rows } = drift(other, [{ scenario: "list/storm", runs: 2 }], 2)
+  expect(rows).toMatchObject([{ name: "list/storm, 2 runs", ratio: { value: expect.any(Number) } }])
+  expect(readFileSync(join(other, "src/bin/calls"), "utf8")).toBe(
+    "shake list/storm --runs 2 --jobs 1 --json\n".repeat(2),
+  )
+})
+
 it("the group systems has a limit for each main system", () => {
   const storms = topics
     .slice(0, 2)
@@ -148,6 +166,13 @@ describe("the command", () => {
       status: 3,
       stdout: "",
       stderr: expect.stringMatching(/^there is no group "disks"; .* timers, .*\n$/),
+    })
+  })
+
+  it("refuses an unknown commit in one line", () => {
+    expect(bench("--against", "no-such-commit")).toMatchObject({
+      status: 3,
+      stderr: 'there is no commit "no-such-commit"\n',
     })
   })
 

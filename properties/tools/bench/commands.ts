@@ -1,5 +1,6 @@
 /** How long a user waits for a whole command, including its start and V8's warm-up. The README quotes these times. */
 import { execFileSync, spawnSync } from "node:child_process"
+import { join } from "node:path"
 import { fileURLToPath } from "node:url"
 import { withProgress } from "../progress.ts"
 import { assertCount, type Effort } from "./measure.ts"
@@ -12,10 +13,10 @@ const searches = [
 
 export const inSources = (path: string): string => fileURLToPath(new URL(`../../../src/${path}`, import.meta.url))
 
-const timeShake = (scenario: string, runs: number): Row => {
+export const timeShake = (scenario: string, runs: number, clone = inSources("..")): Row => {
   const args = ["shake", scenario, "--runs", `${runs}`, "--jobs", "1"]
   const before = performance.now()
-  const { stdout } = spawnSync(process.execPath, [inSources("bin/snowglobe"), ...args, "--json"], {
+  const { stdout } = spawnSync(process.execPath, [join(clone, "src/bin/snowglobe"), ...args, "--json"], {
     encoding: "utf8",
     stdio: ["ignore", "pipe", "inherit"],
   })

@@ -1,5 +1,6 @@
 /**
  * `npm run bench [-- --json] [--only GROUP]...` runs the benchmarks, and prints a table for each group. Progress goes to standard error.
+ * `--against COMMIT` compares the searches with those of that commit instead.
  *
  * A ratio over its limit is marked, but it is not an error, because a busy machine can cause it. A workload throws only if it does not
  * do the work that it reports.
@@ -8,6 +9,7 @@ import { spawnSync } from "node:child_process"
 import { availableParallelism, cpus } from "node:os"
 import { fileURLToPath } from "node:url"
 import { parseArguments, usageError } from "../arguments.ts"
+import { checkOut, drift, usualSearches } from "./drift.ts"
 import { groups } from "./groups.ts"
 import { formatTable, type Table } from "./table.ts"
 
@@ -24,17 +26,27 @@ const measure = (group: string): Table => {
   return status === 0 ? (JSON.parse(stdout) as Table) : process.exit(4)
 }
 
-const names = Object.keys(groups)
-const { json, only = names } = parseArguments({
-  options: { json: { type: "boolean" }, only: { type: "string", multiple: true } },
-}).values
-const unknown = only.find((each) => !names.includes(each))
-if (unknown !== undefined) usageError(`there is no group "${unknown}"; --only takes one of ${names.join(", ")}`)
+/** Compares the working tree with a commit. */
+const measureAgainst = (commit: string): Table => {
+  const args = ["rev-parse", "--verify", "--quiet", "--end-of-options", `${commit}^{commit}`]
+  const { status, stdout } = spawnSync("git", args, { cwd: import.meta.dirname, encoding: "utf8" })
+  return status === 0 ? drift(checkOut(stdout.trim()), usualSearches, 3) : usageError(`there is no commit "${commit}"`)
+}
 
+const names = Object.keys(groups)
+const { json, only, against } = parseArguments({
+  options: { json: { type: "boolean" }, only: { type: "string", multiple: true }, against: { type: "string" } },
+}).values
+const unknown = only?.find((each) => !names.includes(each))
+if (unknown !== undefined) usageError(`there is no group "${unknown}"; --only takes one of ${names.join(", ")}`)
+if (against !== undefined && only !== undefined) usageError("--against has its own searches; remove --only")
+
+const selected = against === undefined ? (only ?? names) : [against]
+const tableOf = against === undefined ? measure : measureAgainst
 const machine = `Node ${process.version.slice(1)} on ${availableParallelism()} × ${cpus()[0]?.model.trim() ?? "unknown CPU"}`
 if (json) {
-  console.log(JSON.stringify({ machine, groups: Object.fromEntries(only.map((name) => [name, measure(name)])) }))
+  console.log(JSON.stringify({ machine, groups: Object.fromEntries(selected.map((name) => [name, tableOf(name)])) }))
 } else {
   console.log(`${machine}. CPU times are medians of several rounds.`)
-  for (const name of only) console.log(`\n${name}: ${formatTable(measure(name))}`)
+  for (const name of selected) console.log(`\n${name}: ${formatTable(tableOf(name))}`)
 }
