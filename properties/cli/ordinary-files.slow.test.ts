@@ -3,9 +3,11 @@ import { execFileSync } from "node:child_process"
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { fileURLToPath } from "node:url"
+import * as Result from "effect/Result"
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest"
 import { lessons } from "#lessons"
 import { ProgressStore } from "../../src/cli/lesson/progress-store.ts"
+import { parseCode } from "../../src/cli/talk/code-slides.ts"
 import { awkwardFolder, writeFiles } from "../support/folders.ts"
 import { resaved } from "../support/resaved.ts"
 import { runCli, runCliInline } from "./run-cli.ts"
@@ -114,11 +116,23 @@ it.each(["main.ts", "other.mjs", "tsconfig.json"])("--load names %s if it is in 
   expect([code, err]).toEqual([3, [expect.stringContaining(`${name}: it is not UTF-8 text; save it as UTF-8`)]])
 })
 
-it("--load names the byte order mark of a package.json that its compiler cannot read", async () => {
+it("--load accepts a package.json with a byte order mark and no type", () => {
   const project = join(folder, `project-${++count}`)
-  writeFiles(project, { "main.ts": "export {}", "package.json": resaved["a byte order mark"]("{}") })
-  const { code, err } = await runCli("list", "--load", join(project, "main.ts"))
-  expect([code, err]).toEqual([3, [expect.stringMatching(/package\.json: save it .* without a byte order mark$/)]])
+  writeFiles(project, {
+    "main.ts": 'import "./module.ts"\nimport "./script.js"\nexport * from "./register.ts"',
+    "module.ts": "export const one: number = 1",
+    "script.js": "module.exports = 1",
+    "register.ts": readFileSync(new URL("../../demos/register.ts", import.meta.url), "utf8"),
+    "package.json": resaved["a byte order mark"]("{}"),
+  })
+  const args = [bin, "list", "--load", join(project, "main.ts")]
+  expect(execFileSync(process.execPath, args, { encoding: "utf8" })).toContain("register")
+})
+
+it("a slide shows the clean lines of a file that has a stray byte, and refuses the line with it", () => {
+  const path = fileWith(Buffer.from("// Café\r\nconst one = 1\r\n", "latin1"))
+  expect(Result.isSuccess(parseCode(`${path}:2`, folder))).toBe(true)
+  expect(parseCode(`${path}:1-2`, folder)).toEqual(Result.fail(expect.stringContaining("save it as UTF-8")))
 })
 
 it("replay names the command that reads a shard", async () => {

@@ -4,11 +4,12 @@ import { resolve } from "node:path"
 import * as Effect from "effect/Effect"
 import type * as Result from "effect/Result"
 import { type ExplainedSystem, fileListing, formatCode, loadSource } from "#lessons/explain"
+import { decodeText, readBytes } from "#simulator/files"
 import type { Scenario } from "#simulator/run"
 import { plural } from "#simulator/text"
 import { systems } from "#systems"
 import type { SlideContent } from "#ui"
-import { accept, find, parseDesignValue, refuse, textOf } from "../usage.ts"
+import { accept, find, parseDesignValue, reading, refuse, textOf } from "../usage.ts"
 import { toResult } from "./command-slides.ts"
 
 /** An audience reads far fewer lines, and a whole bundle would take seconds to highlight. */
@@ -21,13 +22,16 @@ export const parseCode = (text: string, folder: string): Result.Result<SlideCont
     const [, , file = "", first, last = first] = /^(["']?)(.*?)\1(?::(\d+)(?:[-–](\d+))?)?$/.exec(place) ?? []
     if (file === "")
       return yield* refuse("code needs a file; write, for example, `code chain.ts:10-24 | The tail reads`")
-    const all = (yield* textOf(resolve(folder, file))).trimEnd().split("\n")
+    const path = resolve(folder, file)
+    const all = (yield* reading(path, () => decodeText(readBytes(path)))).trimEnd().split(/\r\n?|\n/)
     const [from, to] = [Number(first ?? 1), Number(last ?? all.length)]
     if (from < 1 || from > to || to > all.length)
       return yield* refuse(`${file} has ${plural(all.length, "line")}, and no lines from ${from} to ${to}`)
     if (to - from >= maxLines)
       return yield* refuse(`a slide shows at most ${maxLines} lines; choose some, as in ${file}:10-24`)
     const excerpt = { file, line: from, lines: all.slice(from - 1, to) }
+    // A stray byte matters only in the lines that the audience sees.
+    if (excerpt.lines.some((line) => line.includes("\uFFFD") || line.includes("\0"))) yield* textOf(path)
     return {
       _tag: "code",
       title: title.join(" | ") || file,
