@@ -2,11 +2,17 @@
 import { readFileSync, rmSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import * as Effect from "effect/Effect"
+import * as Result from "effect/Result"
 import { Rpc, RpcGroup } from "effect/rpc"
 import * as Schema from "effect/Schema"
-import { afterAll, describe, expect, it } from "vitest"
-import { checkLinearizable } from "#simulator/consistency"
+import { afterAll, describe, expect, it, vi } from "vitest"
+import { checkLinearizable, type History } from "#simulator/consistency"
+import { readJson } from "#simulator/files"
+import { noteProgress, withinDeadline } from "#simulator/kernel"
+import { type Input, openSaved, readSaved, saveInput } from "#simulator/run"
+import type { Fault } from "#simulator/world"
 import { always, client, defineScenario, defineSystem, holds, Model, run, serve, simulate } from "../../src/index.ts"
+import { checkKeys } from "../../src/simulator/consistency/linearizable/check.ts"
 import { awkwardFolder } from "../support/folders.ts"
 import { runCli, runCliInline } from "./run-cli.ts"
 
@@ -20,7 +26,7 @@ const fileWith = (name: string, text: string): string => {
 
 const Calls = RpcGroup.make(Rpc.make("put", { payload: { value: Schema.Json } }))
 
-const systemWith = ({ count = 1, clients = 1 }, onStart = (_peers: readonly string[]) => {}) =>
+const systemWith = ({ count = 1, clients = 1 }, onStart = (_nodes: { readonly n: readonly string[] }) => {}) =>
   defineSystem({
     name: "sizes",
     description: "Each node accepts a value.",
@@ -28,7 +34,7 @@ const systemWith = ({ count = 1, clients = 1 }, onStart = (_peers: readonly stri
       n: {
         count,
         program: ({ nodes }) => {
-          onStart(nodes.n)
+          onStart(nodes)
           return serve(Calls, { put: () => Effect.void })
         },
       },
@@ -68,17 +74,23 @@ describe("the library", () => {
 
   it("runs a call that is nested up to the limit, and refuses a deeper one", () => {
     const withLevels = (levels: number) => simulate(system, { calls: [put(10, JSON.parse(nested(levels - 1)))] })
-    expect(withLevels(200).calls.succeeded).toBe(1)
-    for (const levels of [201, 1e5]) expect(() => withLevels(levels)).toThrow("deeper than the limit of 200 levels")
+    expect(withLevels(1000).calls.succeeded).toBe(1)
+    for (const levels of [1001, 1e5]) expect(() => withLevels(levels)).toThrow("deeper than the limit of 1000 levels")
   })
 
-  it("builds the list of nodes once for all their starts, and no node can change it", () => {
-    const lists = new Set<readonly string[]>()
+  it("gives each start a list of nodes of its own, which it may change", () => {
+    const firsts: unknown[] = []
     simulate(
-      systemWith({ count: 50 }, (peers) => void lists.add(peers)),
+      systemWith({ count: 3 }, (nodes) => {
+        const own = nodes as { n: string[] }
+        own.n.reverse()
+        firsts.push(own.n[0])
+        own.n = own.n.slice(1)
+        firsts.push(own.n[0])
+      }),
       { calls },
     )
-    expect([...lists].map((list) => [list.length, Object.isFrozen(list)])).toEqual([[50, true]])
+    expect(firsts).toEqual(["n3", "n2", "n3", "n2", "n3", "n2"])
   })
 
   it("tries no order of concurrent writes that it does not need", () => {
@@ -97,6 +109,69 @@ describe("the library", () => {
   })
 })
 
+describe("a limit on time", () => {
+  const writes = Array.from({ length: 2000 }, (_, value) => ({
+    ...{ id: `w${value}`, process: "c1", calledAt: 2 * value, returnedAt: 2 * value + 1 },
+    ...{ input: { _tag: "write", value } as const, outcome: Model.ok(null) },
+  }))
+
+  it("does not stop a user's own check, whose invariant would take the result for a verdict", () => {
+    const check = () => checkLinearizable(Model.register(), writes)
+    expect(withinDeadline(() => true, check).verdict).toBe("holds")
+  })
+
+  it("ends the shrinking of a violation, which stays one", () => {
+    const stale = {
+      ...writes[0],
+      id: "r",
+      calledAt: 5000,
+      returnedAt: 5001,
+      input: { _tag: "read" },
+      outcome: Model.ok(0),
+    }
+    const history = [...writes, stale] as History
+    // The search of the whole history ends before its first look at the time.
+    const ownSearch = (part: History) => {
+      for (let step = 0; step < 1000; step++) noteProgress()
+      return { verdict: "violated", stuck: part.at(-1) }
+    }
+    const filter = vi.spyOn(Array.prototype, "filter")
+    const { verdict } = withinDeadline(
+      () => true,
+      () => checkKeys({ ...Model.register(), ownSearch } as never, history, {}),
+    )
+    const passes = filter.mock.calls.length
+    filter.mockRestore()
+    expect(verdict).toBe("violated")
+    expect(passes).toBeLessThan(50)
+  })
+})
+
+describe("a saved run, which may be older than a limit,", () => {
+  const scenario = defineScenario({ system })
+  const input = scenario.script(1)
+  const [operation] = input.operations as [Input["operations"][number]]
+  const withCall = (value: Schema.Json) => [{ ...operation, call: { _tag: "put", value } }]
+  const pause = (nth: number) => ({ id: `f${nth + 1}`, kind: "pause", target: "n", at: 100 * nth, for: 1 }) as Fault
+
+  it.each<[string, () => Partial<Input>]>([
+    ["10,001 faults", () => ({ faults: Array.from({ length: 10_001 }, (_, nth) => pause(nth)) })],
+    ["a call of 700 levels", () => ({ operations: withCall(JSON.parse(nested(700))) })],
+  ])("opens with %s", (_, change) => {
+    const [path, large] = [join(folder, "large.json"), { ...input, ...change() }]
+    Result.getOrThrow(saveInput(path, large, "00000000"))
+    const opened = Result.flatMap(readSaved(path), (saved) => openSaved(saved, [scenario]))
+    expect(Result.map(opened, ({ input }) => JSON.stringify([input.operations, input.faults]))).toEqual(
+      Result.succeed(JSON.stringify([large.operations, large.faults])),
+    )
+  })
+
+  it("may have as many values as its indented lines can hold", () => {
+    const path = fileWith("long.json", `[${"          0,\n".repeat(10_000_001)}0]`)
+    expect((readJson(path) as unknown[]).length).toBe(10_000_002)
+  })
+})
+
 describe("a command", () => {
   const refuses = async (args: readonly string[], line: string) =>
     expect(await runCliInline(...args)).toEqual({ code: 3, out: "", err: [expect.stringContaining(line)] })
@@ -111,7 +186,7 @@ describe("a command", () => {
 
   it.each(["replay", "merge"])("%s refuses JSON that is too wide or too deep", async (command) => {
     await refuses([command, fileWith("wide.json", `[${"{},".repeat(6e6)}{}]`)], "limit of 10000000 values")
-    await refuses([command, fileWith("deep.json", nested(1e5))], "limit of 500 levels")
+    await refuses([command, fileWith("deep.json", nested(1e5))], "limit of 1100 levels")
   })
 
   it("merge refuses more shards than a search can have, and names few of the missing ones", async () => {

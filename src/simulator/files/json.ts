@@ -2,11 +2,14 @@
 import { ContentError } from "./errors.ts"
 import { readText } from "./text.ts"
 
-const maxJsonDepth = 500
+const maxJsonDepth = 1100
 const maxJsonValues = 10_000_000
+/** A value of a saved call takes a longer line than this, so a saved run is never too dense. */
+const bytesPerValue = 12
 
 /** Counts before anything is allocated. Each array or object has one value more than it has commas. */
 const checkLimits = (json: string): void => {
+  const maxValues = Math.max(maxJsonValues, Math.floor(json.length / bytesPerValue))
   let [depth, values, isInString] = [0, 0, false]
   for (let at = 0; at < json.length; at++) {
     const char = json[at]
@@ -17,7 +20,7 @@ const checkLimits = (json: string): void => {
     else if (char === "[" || char === "{" || char === ",") {
       if (char !== "," && ++depth > maxJsonDepth)
         throw new ContentError(`it is nested deeper than the limit of ${maxJsonDepth} levels`)
-      if (++values > maxJsonValues) throw new ContentError(`it has more than the limit of ${maxJsonValues} values`)
+      if (++values > maxValues) throw new ContentError(`it has more than the limit of ${maxValues} values`)
     }
   }
 }

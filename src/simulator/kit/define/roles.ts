@@ -24,6 +24,26 @@ interface Roster {
   readonly places: ReadonlyMap<string, { readonly role: string; readonly index: number }>
 }
 
+/**
+ * Each start needs its own lists, or a change by one node would reach the others without a message. A list is copied when it is first
+ * read, so a start costs nothing for the roles that it ignores.
+ */
+const copyOnRead = (shared: Roster["nodes"]): Roster["nodes"] => {
+  const nodes = {}
+  for (const [role, ids] of Object.entries(shared)) {
+    let own: readonly string[] | undefined
+    Object.defineProperty(nodes, role, {
+      enumerable: true,
+      configurable: true,
+      get: () => (own ??= [...ids]),
+      set: (list: readonly string[]) => {
+        own = list
+      },
+    })
+  }
+  return nodes
+}
+
 const regions = ["east", "west", "north"] as const
 
 const isGroup = (spec: AnyNodes[string]): spec is AnyGroup =>
@@ -143,8 +163,7 @@ export class NodeLayout {
     if (known?.size === size) return known
     const specs = this.nodes(size)
     const byRole = Map.groupBy(peers.slice(0, specs.length), (_, nth) => specs[nth]?.role)
-    // All nodes share these lists, so a change by one would reach the others without a message.
-    const lists = this.roles.map((role) => [role, Object.freeze(byRole.get(role) ?? [])] as const)
+    const lists = this.roles.map((role) => [role, byRole.get(role) ?? []] as const)
     const places = new Map(lists.flatMap(([role, ids]) => ids.map((id, index) => [id, { role, index }] as const)))
     const roster = { size, nodes: Object.fromEntries(lists), places }
     this.#rosters.set(peers, roster)
@@ -163,7 +182,7 @@ export class NodeLayout {
       id,
       // Clients are numbered from 1.
       index: places.get(id)?.index ?? Number(/\d+$/.exec(id)?.[0] ?? 1) - 1,
-      nodes: { ...nodes },
+      nodes: copyOnRead(nodes),
       parameters: this.parameters(size),
       design: strictDesign(design) as AnyNodeContext["design"],
       bootstrap: bootstrap,

@@ -1,5 +1,9 @@
-/** The limits on the size of an input. Each is checked before the work that it bounds, so a refusal comes at once. */
+/**
+ * The limits on the size of an input. Each is checked before the work that it bounds, so a refusal comes at once. A recorded run
+ * always opens, so only the size of its file or token bounds its calls and faults.
+ */
 import { formatInteger } from "#simulator/text"
+import type { Input } from "./input.ts"
 
 export const sizeLimits = { calls: 500_000, faults: 10_000, runs: 1_000_000_000 } as const
 
@@ -9,17 +13,12 @@ export const whyTooMany = (what: keyof typeof sizeLimits, count: number): string
     ? `${formatInteger(count)} ${what} exceed the limit of ${formatInteger(sizeLimits[what])}`
     : undefined
 
-/** Like `whyTooMany`, for the lists of an input that may not be valid yet. */
-export const whyTooLarge = ({
-  operations,
-  faults,
-}: Partial<Record<"operations" | "faults", unknown>>): string | undefined => {
-  const lengthOf = (list: unknown) => (Array.isArray(list) ? list.length : 0)
-  return whyTooMany("calls", lengthOf(operations)) ?? whyTooMany("faults", lengthOf(faults))
-}
+/** Like `whyTooMany`, for the lists of an input. */
+export const whyTooLarge = ({ operations, faults }: Input): string | undefined =>
+  whyTooMany("calls", operations.length) ?? whyTooMany("faults", faults.length)
 
 /** Schemas, traces and reports walk a call recursively. */
-const maxCallDepth = 200
+const maxCallDepth = 1000
 
 const isDeeperThan = (levels: number, value: unknown): boolean =>
   typeof value === "object" &&

@@ -9,11 +9,11 @@ import { targetsOf, validateDesignAndSize } from "../resolve.ts"
 import type { Scenario } from "../scenario/scenario.ts"
 import { checkFault, formatFault, formatTime, nextOrdinal, parseFaults } from "./fault-syntax.ts"
 import { type Input, maxRunMicros } from "./input.ts"
-import { whyTooDeep, whyTooLarge } from "./size-limits.ts"
+import { whyTooDeep, whyTooMany } from "./size-limits.ts"
 
 /** Checks that an input is valid for a scenario. Returns a one-line error, or undefined. */
 export const validateInput = (scenario: Scenario, input: Input): string | undefined => {
-  const error = whyTooLarge(input) ?? validateDesignAndSize(scenario, input)
+  const error = validateDesignAndSize(scenario, input)
   if (error !== undefined) return error
   const targets = targetsOf(scenario, input)
   for (const fault of input.faults) {
@@ -103,7 +103,7 @@ export const withFaults = (
     }
   }
   const added = addFaults(input, faults)
-  const excess = whyTooLarge(added)
+  const excess = faults.length === 0 ? undefined : whyTooMany("faults", added.faults.length)
   if (excess !== undefined) return Result.fail(excess)
   const until = endIsGiven ? input.until : added.until
   return Result.succeed({ ...added, calmAt: Math.min(added.calmAt, until), until })
