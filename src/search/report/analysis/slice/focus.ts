@@ -23,9 +23,12 @@ export interface SliceFocus {
   readonly namedServers: readonly number[]
 }
 
+/** These numbers say how long a final check was retried. After a long wait, they would look like identifiers. */
+const effortOfCheck = /\d+ attempts? in \d+ s/
+
 export const focusOf = (result: RunResult, violated: ViolatedInvariant, steps: RunSteps): SliceFocus => {
   const { because, reason, steps: statedSteps = [] } = violated.violation
-  const words = valuesOf([because, statedSteps.map(({ what }) => what)])
+  const words = valuesOf([because.replace(effortOfCheck, ""), statedSteps.map(({ what }) => what)])
   const isNode = (word: string) => result.world.nodes.some(({ id }) => id === word)
   const identifiers = words.filter((word) => isIdentifier(word) && !isNode(word))
 
