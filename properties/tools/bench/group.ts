@@ -10,5 +10,7 @@ const effort = {
   periodMillis: 60_000,
   commandShare: 1,
 }
+// Standard output carries the table, and a passing `holds` prints a line.
+console.info = () => {}
 const table = await groups[process.argv[2] ?? ""]?.(effort)
 process.stdout.write(JSON.stringify(table))
