@@ -1,24 +1,15 @@
 /** A page confirms a fix in the words of the other interfaces. The tests read the text that is visible. */
-import { mkdtempSync, rmSync } from "node:fs"
-import { tmpdir } from "node:os"
 import { join } from "node:path"
-import { afterAll, beforeAll, describe, expect, it } from "vitest"
+import { describe, expect, it } from "vitest"
 import { conclusionOf } from "#simulator/run"
 import { runCliInline } from "../cli/run-cli.ts"
 import { designFlags, eachSystem, fixedRunOf } from "../search/confirmed-fix.fixtures.ts"
-import { type Browser, chromium, openBrowser, type Page } from "./browser.ts"
+import { chromium, type Page } from "./browser.ts"
 import { byId, expectFit, nodeOf } from "./page-checks.ts"
+import { sharedBrowser } from "./suite.ts"
 
 describe.skipIf(chromium === undefined)("a page", () => {
-  const folder = mkdtempSync(join(tmpdir(), "snowglobe-fix-page-"))
-  let browser: Browser
-  beforeAll(async () => {
-    browser = await openBrowser()
-  })
-  afterAll(async () => {
-    await browser[Symbol.asyncDispose]()
-    rmSync(folder, { recursive: true })
-  })
+  const { folder, browser } = sharedBrowser()
 
   let pages = 0
   const save = async (...args: readonly string[]) => {

@@ -2,18 +2,16 @@
  * Finishes every lesson on a phone, by touch alone. The student answers wrongly, follows the hints, chooses a wrong fix first, and
  * reloads the page once. Motion is reduced, so a run jumps from stop to stop.
  */
-import { mkdtempSync, rmSync } from "node:fs"
-import { tmpdir } from "node:os"
-import { join } from "node:path"
-import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest"
+import { describe, expect, it, onTestFinished } from "vitest"
 import { indexOfLetter, isPuzzle, LessonRunner, lessons, letterOf } from "#lessons"
 import { scenarios } from "#systems"
 import { hinted } from "../lessons/hints.ts"
 import { sample } from "../support/thorough/scale.ts"
 import { withoutStacks } from "../systems/play.ts"
-import { type Browser, chromium, openBrowser, type Page } from "./browser.ts"
+import { chromium, type Page } from "./browser.ts"
 import { buttonOf, saveLesson, untilPanel } from "./lesson-page.ts"
 import { byId, nodeOf, windows } from "./page-checks.ts"
+import { sharedBrowser } from "./suite.ts"
 
 withoutStacks()
 
@@ -46,15 +44,7 @@ const followHint = async (page: Page, { kind, nodes, pauses, actsAt }: (typeof h
 }
 
 describe.skipIf(chromium === undefined)("on a phone", () => {
-  const folder = mkdtempSync(join(tmpdir(), "snowglobe-touch-"))
-  let browser: Browser
-  beforeAll(async () => {
-    browser = await openBrowser()
-  })
-  afterAll(async () => {
-    await browser[Symbol.asyncDispose]()
-    rmSync(folder, { recursive: true })
-  })
+  const { folder, browser } = sharedBrowser()
 
   it.each(taken)("$name is finished by touch", async (lesson) => {
     const { questions, challenge, repairs } = lesson

@@ -1,23 +1,14 @@
 /** A page with the reader's own faults behaves as the terminal UI does, by mouse, by touch and by keyboard. */
-import { mkdtempSync, rmSync } from "node:fs"
-import { tmpdir } from "node:os"
 import { join } from "node:path"
-import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest"
+import { describe, expect, it, onTestFinished } from "vitest"
 import { runCliInline } from "../cli/run-cli.ts"
 import { storedCounterexamples } from "../search/confirmed-fix.fixtures.ts"
-import { type Browser, chromium, openBrowser, type Page } from "./browser.ts"
+import { chromium, type Page } from "./browser.ts"
 import { accessibilityViolations, byId, nodeOf, untilShows } from "./page-checks.ts"
+import { sharedBrowser } from "./suite.ts"
 
 describe.skipIf(chromium === undefined)("a page", () => {
-  const folder = mkdtempSync(join(tmpdir(), "snowglobe-own-faults-"))
-  let browser: Browser
-  beforeAll(async () => {
-    browser = await openBrowser()
-  })
-  afterAll(async () => {
-    await browser[Symbol.asyncDispose]()
-    rmSync(folder, { recursive: true })
-  })
+  const { folder, browser } = sharedBrowser()
 
   /** Waits until the page has simulated its run, and has played it to the next stop. */
   const settle = async (page: Page) => {
