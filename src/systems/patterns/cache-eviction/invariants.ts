@@ -27,7 +27,7 @@ const allowedLoss = 0.1
 /** Chance alone changes the share of n hits by up to this number, divided by √n. With the default capacity, that is below `allowedLoss`. */
 const samplingError = 3.5
 
-/** Returns a function that tells whether the cache's expected hit rate has fallen by more than `allowedLoss` since the last scan began. */
+/** Returns a test of whether the cache's expected hit rate has fallen by more than `allowedLoss` since the last scan began. */
 const flushedByScan = ({ on, parameters: { keys = 1 } }: Pick<Watch, "on" | "parameters">): (() => boolean) => {
   const shareOf = (key: number) => popularity(key + 1, keys) - popularity(key, keys)
   let [expected, beforeScan, isFlushed] = [0, 0, false]
