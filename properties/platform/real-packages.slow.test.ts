@@ -5,7 +5,7 @@ import { join } from "node:path"
 import { fileURLToPath } from "node:url"
 import * as Result from "effect/Result"
 import { beforeAll, describe, expect, it, onTestFinished } from "vitest"
-import { inputOfBatch, shake, shrink, sweep } from "#search"
+import { checkRange, inputOfBatch, shake, shrink } from "#search"
 import { outsidePromises } from "#simulator/kernel"
 import { type Input, readSaved, run, type Scenario } from "#simulator/run"
 import { loadScenarios } from "../../src/cli/load/catalogue.ts"
@@ -205,7 +205,7 @@ describe.skipIf(!hasRedis || findPostgres() === undefined)("the bookshop", () =>
       it("has a flaw that the search finds and shrinks", () =>
         outsidePromises(() => {
           const batch = { seed: 1, design }
-          const [found] = sweep(shop, batch, 0, 200).findings
+          const [found] = checkRange(shop, batch, 0, 200).findings
           expect(found).toMatchObject({ invariant })
           let smallest = inputOfBatch(shop, batch, found?.run ?? 0)
           shrink(shop, smallest, invariant, {

@@ -2,7 +2,7 @@
 import { Effect } from "effect"
 import { Rpc, RpcGroup } from "effect/rpc"
 import { expect, it } from "vitest"
-import { addTallies, emptyTally, shake, sweep, warningsOf } from "#search"
+import { addTallies, checkRange, emptyTally, shake, warningsOf } from "#search"
 import { defineSystem, Unknown } from "#simulator/kit"
 import { scenarioOf } from "#simulator/run"
 import { shakeJson } from "../../src/cli/output/json.ts"
@@ -49,7 +49,7 @@ it("has the call in its JSON", () => {
 
 it("quotes the same error in whatever order the runs are added up", () => {
   const scenario = scenarioWith((id) => Effect.fail(new Unknown({ reason: `order ${id.charCodeAt(1)} is unknown` })))
-  const tallies = [1, 2, 3, 4].map((run) => sweep(scenario, { seed: 1 }, run, run + 1).tally)
+  const tallies = [1, 2, 3, 4].map((run) => checkRange(scenario, { seed: 1 }, run, run + 1).tally)
   const [forwards, backwards] = [tallies, tallies.toReversed()].map((all) => all.reduce(addTallies, emptyTally))
   expect(forwards?.failures).toEqual(backwards?.failures)
 })

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import * as Result from "effect/Result"
 import { expect, it, onTestFinished, vi } from "vitest"
-import { inputOfBatch, readCorpus, saveToCorpus, sweep } from "#search"
+import { checkRange, inputOfBatch, readCorpus, saveToCorpus } from "#search"
 import { holds } from "#search/testing"
 import type { FaultOptions } from "#simulator/kit"
 import { faultLimitsOf, type Input, scenarioOf, validateInput, withFaultLimits, withFaults } from "#simulator/run"
@@ -50,7 +50,7 @@ it.each([
 
 it("a report gives a saved input no run number", async () => {
   const options = { seed: 1, design: { write: "in-memory" } } as const
-  const [found = expect.fail("No run fails.")] = sweep(register, options, 0, 500).findings
+  const [found = expect.fail("No run fails.")] = checkRange(register, options, 0, 500).findings
   const corpus = corpusOf(inputOfBatch(register, options, found.run))
   const flags = ["--design", "write=in-memory", "--jobs", "1", "--shrink", "0", "--corpus", corpus]
   const { out } = await runCliInline("shake", "register", "--load", "demos/register.ts", ...flags)

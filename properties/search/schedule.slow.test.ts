@@ -49,7 +49,7 @@ it.each([paxos, booking])("gives every run of $name a fault, except the healthy 
   expect(faultless).toEqual(["healthy", "healthy"])
 })
 
-/** The faults that a strategy chooses in one run. If it has a nemesis, those of the workload are not its own. */
+/** The faults that a strategy chooses in one run. If it chooses them as the run proceeds, those of the workload are not its own. */
 const ownFaults = (scenario: Scenario, strategy: StrategyName, nth: number) => {
   const generate = (mayRun: boolean) => targetedRun(scenario, (drawn) => drawn, 1, nth, strategy, mayRun)
   const { input, begun } = generate(true)

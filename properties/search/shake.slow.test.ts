@@ -1,7 +1,7 @@
 /** The slow counterpart of shake.test.ts. */
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { distinct, SweepAggregator, type SweepChunk, shake, sweep } from "#search"
+import { BatchAggregator, type BatchChunk, checkRange, distinct, shake } from "#search"
 import { asynchronous, comparable, fewHeads, fewTails, smallLog, tossed, tossing } from "./shake.fixtures.ts"
 
 describe("shake on a coin", () => {
@@ -23,26 +23,26 @@ describe("shake on a coin", () => {
     const [from, to] = [-2, 60]
     for (const keepGoing of [true, false]) {
       const batch = { seed: 4, keepGoing, corpus: [scenario.script(1), scenario.script(2)] }
-      const whole = sweep(scenario, batch, from, to)
+      const whole = checkRange(scenario, batch, from, to)
       expect(distinct(whole.findings)).toHaveLength(keepGoing ? 2 : 1)
       const cuts = fc.uniqueArray(fc.integer({ min: from + 1, max: to - 1 }))
       await fc.assert(
         fc.property(cuts, fc.iterator(fc.nat(), { minLength: Number.POSITIVE_INFINITY }), (inside, order) => {
           const bounds = [from, ...inside.sort((a, b) => a - b), to]
-          const pieces = bounds.slice(1).map((end, nth): SweepChunk => {
+          const pieces = bounds.slice(1).map((end, nth): BatchChunk => {
             const start = bounds[nth] as number
-            return { from: start, to: end, swept: sweep(scenario, batch, start, end) }
+            return { from: start, to: end, checked: checkRange(scenario, batch, start, end) }
           })
-          const sum = new SweepAggregator(batch, from, to)
+          const sum = new BatchAggregator(batch, from, to)
           const left = [...pieces]
           while (left.length > 0) {
-            const [piece] = left.splice((order.next().value as number) % left.length, 1) as [SweepChunk]
+            const [piece] = left.splice((order.next().value as number) % left.length, 1) as [BatchChunk]
             // A chunk can arrive twice, if a worker that was presumed lost had finished it.
             for (const each of [piece, piece]) sum.add(each)
           }
           expect(sum.isComplete).toBe(true)
           // Compare the JSON, because the order of keys must match too.
-          expect(JSON.stringify(sum.swept)).toBe(JSON.stringify(whole))
+          expect(JSON.stringify(sum.checked)).toBe(JSON.stringify(whole))
         }),
         { numRuns: 20 },
       )

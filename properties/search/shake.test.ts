@@ -5,14 +5,14 @@
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import {
+  BatchAggregator,
+  type BatchChunk,
+  checkRange,
   inputOfBatch,
   lostRun,
   minExercisedRuns,
   type ShakeResult,
-  SweepAggregator,
-  type SweepChunk,
   shake,
-  sweep,
 } from "#search"
 import type { Invariant } from "#simulator/consistency"
 import { decodeToken, encodeToken, type Input, run } from "#simulator/run"
@@ -53,16 +53,19 @@ describe("shake on a coin", () => {
 
   it("tracks the first missing run, and lets no later run stand in for it", () => {
     const scenario = tossing({ edge: 20 }, [fewHeads])
-    const piece = (from: number, to: number): SweepChunk => ({
+    const piece = (from: number, to: number): BatchChunk => ({
       from,
       to,
-      swept: sweep(scenario, { seed: 1 }, from, to),
+      checked: checkRange(scenario, { seed: 1 }, from, to),
     })
-    const sum = new SweepAggregator({}, 0, 30)
+    const sum = new BatchAggregator({}, 0, 30)
     for (const each of [piece(0, 10), piece(20, 30)]) sum.add(each)
-    expect(sum).toMatchObject({ isComplete: false, next: 10, tally: { runs: 20 }, swept: { tally: { runs: 10 } } })
+    expect(sum).toMatchObject({ isComplete: false, next: 10, tally: { runs: 20 }, checked: { tally: { runs: 10 } } })
     sum.add(lostRun(10, "it is gone"))
-    expect(sum).toMatchObject({ isComplete: true, swept: { tally: { runs: 10 }, findings: [{ run: 10, hung: true }] } })
+    expect(sum).toMatchObject({
+      isComplete: true,
+      checked: { tally: { runs: 10 }, findings: [{ run: 10, hung: true }] },
+    })
   })
 
   it("continues with keepGoing, and runs the corpus first", () => {

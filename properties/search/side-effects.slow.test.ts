@@ -1,7 +1,7 @@
 /** A known side effect of a flawed design does not end the search for its declared flaw. */
 import * as fc from "fast-check"
 import { expect, it } from "vitest"
-import { SweepAggregator, sweep } from "#search"
+import { BatchAggregator, checkRange } from "#search"
 import { firstViolated, run } from "#simulator/run"
 import { scenarioNamed } from "#systems"
 import { pausesAt } from "../../src/ui/controls/pause-rule.ts"
@@ -32,25 +32,25 @@ it("reports the side effect if it finds nothing else", async () => {
 })
 
 it("gives the same result in whatever order the runs finish", async () => {
-  const whole = sweep(geodns, batch, 0, 100)
+  const whole = checkRange(geodns, batch, 0, 100)
   expect(whole.findings[0]).toMatchObject({ invariant: sideEffect, isDeferred: true })
   const length = whole.tally.runs + 3
   const chunks = Array.from({ length }, (_, from) => ({
     from,
     to: from + 1,
-    swept: sweep(geodns, batch, from, from + 1),
+    checked: checkRange(geodns, batch, from, from + 1),
   }))
   await fc.assert(
     fc.property(fc.shuffledSubarray(chunks, { minLength: length }), (shuffled) => {
-      const sum = new SweepAggregator({}, 0, length)
+      const sum = new BatchAggregator({}, 0, length)
       for (const chunk of shuffled) sum.add(chunk)
-      expect(sum.swept).toEqual(whole)
+      expect(sum.checked).toEqual(whole)
     }),
   )
 })
 
 it("stops at any violation from run 101 on", () => {
-  for (const from of [100, 110, 120]) expect(sweep(geodns, batch, from, 1000).findings).toHaveLength(1)
+  for (const from of [100, 110, 120]) expect(checkRange(geodns, batch, from, 1000).findings).toHaveLength(1)
 })
 
 it("opens a counterexample at the reported invariant, although another is violated first", () => {

@@ -1,5 +1,5 @@
 /** Lets a test show that a search finds a flaw, without executing the many runs that pass before it does. */
-import { type BatchOptions, type SweepFinding, sweep } from "#search"
+import { type BatchFinding, type BatchOptions, checkRange } from "#search"
 import type { Scenario } from "#simulator/run"
 
 /**
@@ -12,9 +12,9 @@ export const findingWithin = (
   scenario: Scenario,
   batch: BatchOptions,
   { numRuns, knownRun }: { readonly numRuns: number; readonly knownRun: number },
-): SweepFinding | undefined => {
+): BatchFinding | undefined => {
   // A search begins with the script, which also shows whether the system needs promises.
   const start = Math.max(1, Math.min(knownRun, numRuns))
-  const firstIn = (from: number, to: number) => sweep(scenario, batch, from, to).findings[0]
+  const firstIn = (from: number, to: number) => checkRange(scenario, batch, from, to).findings[0]
   return firstIn(0, 1) ?? firstIn(start, numRuns) ?? firstIn(1, start)
 }

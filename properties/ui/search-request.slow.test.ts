@@ -1,6 +1,6 @@
 /** Which scenario the key `s` searches. A scenario is written for its own flaw, and may never reach another. */
 import { expect, it } from "vitest"
-import { sweep } from "#search"
+import { checkRange } from "#search"
 import { type Design, declarationOf, isCorrect } from "#simulator/kit"
 import { type Input, resolveSetup, type Scenario } from "#simulator/run"
 import { scenarioNamed, scenarios } from "#systems"
@@ -31,7 +31,7 @@ it.for<readonly [Design, boolean]>([
   [{ order: "next-only" }, false],
 ])("the search of projection/counts-twice with %j finds a violation: %s", ([chosen, isFlawed]) => {
   const { scenario, seed, design } = searchIn(open("projection/counts-twice"), chosen)
-  expect(sweep(scenario, { seed, design }, 0, isFlawed ? 60 : 5).findings.length > 0).toBe(isFlawed)
+  expect(checkRange(scenario, { seed, design }, 0, isFlawed ? 60 : 5).findings.length > 0).toBe(isFlawed)
 })
 
 it.for<readonly [string, Design]>([
@@ -41,7 +41,7 @@ it.for<readonly [string, Design]>([
 ])("in %s, the rare flaw %j is found by a known counterexample, before any random run", ([name, chosen]) => {
   const playback = new Playback(searchIn(open(name), chosen))
   const { batch, sum } = defaultSearch(playback, [])
-  expect(sweep(playback.search.scenario, batch, sum.next, 0).findings).toMatchObject([{ _tag: "violation" }])
+  expect(checkRange(playback.search.scenario, batch, sum.next, 0).findings).toMatchObject([{ _tag: "violation" }])
 })
 
 it.for([

@@ -1,6 +1,6 @@
 /** The captions at which a saved counterexample pauses. */
 import { expect, it } from "vitest"
-import { inputOfBatch, sweep } from "#search"
+import { checkRange, inputOfBatch } from "#search"
 import { cardOf } from "#search/report"
 import { firstViolated, run } from "#simulator/run"
 import { scenarioNamed } from "#systems"
@@ -12,7 +12,7 @@ it.each([
   ["dynamo/storm", { quorum: "sloppy" }],
 ])("the last caption of a counterexample of %s with %j is its violation", (name, design) => {
   const [scenario, batch] = [scenarioNamed(name), { seed: 1, design }]
-  const [found = expect.fail("No run fails.")] = sweep(scenario, batch, 0, 500).findings
+  const [found = expect.fail("No run fails.")] = checkRange(scenario, batch, 0, 500).findings
   const result = run(scenario, inputOfBatch(scenario, batch, found.run))
   const card = cardOf(result) ?? expect.fail("The run holds.")
   expect(card.answer, "the run is not the script").toBe("")

@@ -1,7 +1,7 @@
 /** The warning that calls never succeeded again has a command that replays the first such run. */
 import { join } from "node:path"
 import { expect, it, onTestFinished, vi } from "vitest"
-import { addTallies, inputOfBatch, sweep } from "#search"
+import { addTallies, checkRange, inputOfBatch } from "#search"
 import { holds } from "#search/testing"
 import { run, scenarioOf } from "#simulator/run"
 import { neverRecovers } from "../../support/fixtures/never-recovers.ts"
@@ -43,7 +43,7 @@ it("is printed by holds", async () => {
 })
 
 it("does not depend on the order in which the runs are added up", () => {
-  const tallies = Array.from({ length: numRuns }, (_, nth) => sweep(scenario, batch, nth, nth + 1).tally)
+  const tallies = Array.from({ length: numRuns }, (_, nth) => checkRange(scenario, batch, nth, nth + 1).tally)
   const stalled = tallies.filter((each) => each.stalled > 0)
   expect(stalled.length).toBeGreaterThan(1)
   for (const order of [tallies, tallies.toReversed()])

@@ -3,7 +3,7 @@ import { join } from "node:path"
 import { range } from "effect/Array"
 import * as Effect from "effect/Effect"
 import { expect, it, onTestFinished, vi } from "vitest"
-import { inputOfBatch, SweepAggregator } from "#search"
+import { BatchAggregator, inputOfBatch } from "#search"
 import { outsidePromises } from "#simulator/kernel"
 import { type Input, scenarioOf } from "#simulator/run"
 import { StartWorker, shakeInPool } from "../../../src/cli/pool/pool.ts"
@@ -29,7 +29,7 @@ it("a worker times out after 60 s of silence, but not after the command was susp
     { onMessage: () => {}, onLost },
   )
   onTestFinished(() => worker.kill())
-  worker.send({ _tag: "sweep", from: 0, to: 1 })
+  worker.send({ _tag: "checkRange", from: 0, to: 1 })
   await eventually(() => expect(worker.executing).toBeDefined())
 
   let now = performance.now()
@@ -52,7 +52,7 @@ it("a killed run of plain Node programs is reported with its input, whose calls 
   const options = {
     batch,
     load,
-    sum: new SweepAggregator(batch, 0, 1),
+    sum: new BatchAggregator(batch, 0, 1),
     jobs: 1,
     watchdogMillis: 200,
     onProgress: () => {},
@@ -78,7 +78,7 @@ it("a killed run of Effect programs is reported with the faults that its strateg
   const options = {
     batch,
     load,
-    sum: new SweepAggregator(batch, nth, nth + 1),
+    sum: new BatchAggregator(batch, nth, nth + 1),
     jobs: 1,
     watchdogMillis: 200,
     onProgress: () => {},

@@ -3,11 +3,11 @@ import { existsSync, writeFileSync } from "node:fs"
 import { connect, createServer, type Server } from "node:net"
 import { describe, expect, it } from "vitest"
 import { defineNodeSystem } from "#platform/node"
-import { inputOfRun, sweep, warningsOf } from "#search"
+import { checkRange, inputOfRun, warningsOf } from "#search"
 import { outsidePromises } from "#simulator/kernel"
 import { scenarioOf, withFaults } from "#simulator/run"
 import { oneNode } from "../../../demos/register.ts"
-import { runWithNemesis } from "../../../src/search/strategies/nemesis.ts"
+import { runWithStrategy } from "../../../src/search/strategies/running-strategy.ts"
 import { simulate, sleep } from "../network/simulate.ts"
 
 const bug = () => {
@@ -88,7 +88,7 @@ describe("a pass", () => {
     const scenario = scenarioOf(
       defineNodeSystem({ name: "test", description: "A test.", nodes, invariants: () => ({}) }),
     )
-    const { tally } = await outsidePromises(() => sweep(scenario, { seed: 1 }, 0, 1))
+    const { tally } = await outsidePromises(() => checkRange(scenario, { seed: 1 }, 0, 1))
     expect(warningsOf(scenario, tally, {})).toEqual([
       expect.stringMatching(/^Programs exited once before any fault \(app: TypeError: a bug\)\.$/),
     ])
@@ -138,7 +138,7 @@ describe("a kill", () => {
     const nextFaults = (id: string) =>
       ["server", "safe"].map((target) => ({ id: id + target, kind: "bounce", target, at: 2000 }) as const)
     const aimed = await outsidePromises(() => {
-      const run = runWithNemesis(scenario, { ...scenario.script(1), faults: [] }, (run) => ({
+      const run = runWithStrategy(scenario, { ...scenario.script(1), faults: [] }, (run) => ({
         wakesAt: () => (run.now < 1000 ? 1000 : 0),
         nextFaults,
       }))

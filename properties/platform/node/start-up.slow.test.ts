@@ -30,7 +30,7 @@ describe.each([50, 15_000])("a service that listens after %i ms", (millis) => {
 
   it("gets no earlier call from any strategy, from a saved input or from an exhaustive search", () =>
     outsidePromises(() => {
-      // Only 1 in 5 runs lets a nemesis begin before the nodes are ready.
+      // Only 1 in 5 runs lets a strategy begin before the nodes are ready.
       for (const strategy of new Set(scheduleOf(scenario))) {
         const generate = (nth: number) => {
           const { input, begun } = targetedRun(scenario, (drawn) => drawn, 1, nth, strategy)

@@ -4,7 +4,7 @@ import { createServer } from "node:net"
 import { uptime } from "node:os"
 import * as Result from "effect/Result"
 import { describe, expect, it, onTestFinished, vi } from "vitest"
-import { inputOfBatch, sweep } from "#search"
+import { checkRange, inputOfBatch } from "#search"
 import { formatReport, reportOf } from "#search/report"
 import { holds } from "#search/testing"
 import { outsidePromises } from "#simulator/kernel"
@@ -26,7 +26,7 @@ import {
 describe("a start that fails ends the search with the program's own error", () => {
   const findingOf = async (app: Spec["nodes"][string], others: Spec["nodes"] = { db }) => {
     const scenario = scenarioWith({ app, ...others }, available)
-    const { findings } = await outsidePromises(() => sweep(scenario, { seed: 1 }, 0, 1))
+    const { findings } = await outsidePromises(() => checkRange(scenario, { seed: 1 }, 0, 1))
     const [finding] = findings
     if (finding?._tag === "defect") return finding.line
     return firstViolated(await outsidePromises(() => run(scenario, inputOfBatch(scenario, { seed: 1 }, 0))))?.violation

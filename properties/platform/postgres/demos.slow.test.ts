@@ -11,7 +11,7 @@ import { outbox } from "../../../demos/services/postgres/outbox/system.ts"
 import { writeSkew } from "../../../demos/services/postgres/write-skew/system.ts"
 import { findPostgres } from "../../../src/platform/postgres/supervisor.ts"
 import { raceTwoOperations } from "../../../src/search/shrink/operations.ts"
-import { Reduction } from "../../../src/search/shrink/shrink-state.ts"
+import { ShrinkState } from "../../../src/search/shrink/shrink-state.ts"
 
 const stored = (name: string): Input => {
   const file = new URL(`../../../demos/services/postgres/counterexamples/${name}.json`, import.meta.url)
@@ -44,9 +44,9 @@ describe.skipIf(findPostgres() === undefined)("the Postgres demos", () => {
     }))
     const input = { ...stored("lost-update"), operations, faults: [], calmAt: 2_000_000 }
     const { smallest } = await outsidePromises(() => {
-      const reduction = new Reduction(lostUpdate, input, "unique", { maxCandidates: 10, onTry: () => {} })
-      raceTwoOperations(reduction)
-      return reduction
+      const state = new ShrinkState(lostUpdate, input, "unique", { maxCandidates: 10, onTry: () => {} })
+      raceTwoOperations(state)
+      return state
     })
     expect(smallest.operations.map(({ client }) => client).sort()).toEqual(["c1", "c2"])
   })

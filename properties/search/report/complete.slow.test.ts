@@ -2,7 +2,7 @@
 import { stripVTControlCharacters } from "node:util"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { inputOfBatch, shake, shrink, sweep } from "#search"
+import { checkRange, inputOfBatch, shake, shrink } from "#search"
 import { formatReport, type Report, reportOf } from "#search/report"
 import { Kind } from "#simulator/kernel"
 import type { Design, System } from "#simulator/kit"
@@ -74,7 +74,7 @@ const flawed = new Map<string, readonly [System, Design]>([
 const partlyShrunk = (name: string, seed: number, maxCandidates: number): RunResult | undefined => {
   const [system, design] = flawed.get(name) ?? expect.fail(`There is no system ${name}.`)
   const scenario = scenarioOf(system)
-  const [found] = sweep(scenario, { seed, design }, 0, 100).findings
+  const [found] = checkRange(scenario, { seed, design }, 0, 100).findings
   if (found?._tag !== "violation") return undefined
   const input = inputOfBatch(scenario, { seed, design }, found.run)
   return run(scenario, shrink(scenario, input, found.invariant, { maxCandidates }).input)

@@ -5,7 +5,7 @@ import * as fc from "fast-check"
 import { describe, expect, it, onTestFinished, vi } from "vitest"
 import { defineNodeSystem, type NodeSystemSpec } from "#platform/node"
 import { postgres } from "#platform/postgres"
-import { addTallies, checkOneRun, sweep } from "#search"
+import { addTallies, checkOneRun, checkRange } from "#search"
 import { formatPass } from "#search/report"
 import { holds } from "#search/testing"
 import { outsidePromises } from "#simulator/kernel"
@@ -72,7 +72,7 @@ describe("the search", () => {
           system: service({ app: pooled(10, nested) }),
           storm: { operations: 30, faults: 0 },
         })
-        const { findings } = await outsidePromises(() => sweep(scenario, { seed }, 0, 3))
+        const { findings } = await outsidePromises(() => checkRange(scenario, { seed }, 0, 3))
         expect(findings).toMatchObject([{ invariant: "available" }])
       }),
       { numRuns: 3, endOnFailure: true },

@@ -3,7 +3,7 @@
  * counterexample that does not depend on the seed. The size is counted in lines: operations plus faults.
  */
 
-import { shrinkFound, sweep, type ViolationFound } from "#search"
+import { checkRange, shrinkFound, type ViolationFound } from "#search"
 import { defaultStormOptions, type Scenario, storm } from "#simulator/run"
 import { scenarios } from "#systems"
 import { firstViolations } from "./first-violations.ts"
@@ -70,7 +70,7 @@ export type FlawedDesign = (typeof shrinkCases)[number]
 
 /** The number of the first run, starting at `from`, that violates the design's invariant. Throws if 20,000 runs find none. */
 export const findViolatingRun = ({ design, invariant }: FlawedDesign, seed: number, from: number): number => {
-  const { findings } = sweep(smallStorm, { seed, design, invariant }, from, from + 20_000)
+  const { findings } = checkRange(smallStorm, { seed, design, invariant }, from, from + 20_000)
   const [first] = findings
   if (first === undefined) throw new Error(`Seed ${seed} breaks nothing.`)
   return first.run

@@ -6,7 +6,7 @@ import { expect, it } from "vitest"
 import { shrink } from "#search"
 import { always, client, defineSystem, eventually, type FaultOptions, serve, successes } from "#simulator/kit"
 import { defineScenario, type Input, type ScriptFault } from "#simulator/run"
-import { Reduction } from "../../../src/search/shrink/shrink-state.ts"
+import { ShrinkState } from "../../../src/search/shrink/shrink-state.ts"
 import { closeGaps } from "../../../src/search/shrink/times.ts"
 
 const Sessions = RpcGroup.make(Rpc.make("open"), Rpc.make("use", { success: Schema.Boolean }))
@@ -52,9 +52,9 @@ const scenarioWith = (ttl: number, wait: number, faults: readonly ScriptFault[] 
 const waitOf = ({ operations: [open, use] }: Input) => ((use?.at ?? Number.NaN) - (open?.at ?? Number.NaN)) / 1000
 
 const withClosedGaps = (scenario: ReturnType<typeof scenarioWith>, invariant = "valid"): Input => {
-  const reduction = new Reduction(scenario, scenario.script(1), invariant, { maxCandidates: 100, onTry: () => {} })
-  closeGaps(reduction)
-  return reduction.smallest
+  const state = new ShrinkState(scenario, scenario.script(1), invariant, { maxCandidates: 100, onTry: () => {} })
+  closeGaps(state)
+  return state.smallest
 }
 
 it("the wait of a counterexample shows roughly which timeout its violation needs", () =>

@@ -5,7 +5,7 @@ import { expect, it } from "vitest"
 import { type Input, parseFaults, run, type Scenario, targetsOf } from "#simulator/run"
 import { scenarios } from "#systems"
 import { mergeIntoOutages, narrowGroups } from "../../../src/search/shrink/faults.ts"
-import { Reduction } from "../../../src/search/shrink/shrink-state.ts"
+import { ShrinkState } from "../../../src/search/shrink/shrink-state.ts"
 import { runs } from "../../support/thorough/scale.ts"
 
 const scenario = scenarios.find(({ name }) => name === "cluster/first-minute") as Scenario
@@ -19,10 +19,10 @@ const usEast = run(scenario, script).world.nodes.flatMap(({ id, region, client }
 )
 const others = (nodes: readonly string[]) => targets.nodes.filter((node) => !nodes.includes(node))
 
-const reductionOf = (faults: readonly string[]): Reduction => {
+const stateOf = (faults: readonly string[]): ShrinkState => {
   const text = faults.map((fault) => `${fault}@1500+4s`).join()
   const input: Input = { ...script, faults: Result.getOrThrow(parseFaults(text)) }
-  return new Reduction(anyFaults, input, invariant, { maxCandidates: 100, onTry: () => {} })
+  return new ShrinkState(anyFaults, input, invariant, { maxCandidates: 100, onTry: () => {} })
 }
 
 it.each([
@@ -34,26 +34,26 @@ it.each([
     { kind: "isolate", target: "s1a" },
   ],
 ])("turns %s into one fault", (_, faults, outage) => {
-  const reduction = reductionOf(faults)
-  mergeIntoOutages(reduction)
-  expect(reduction.smallest.faults).toMatchObject([{ ...outage, at: 1_500_000, for: 4_000_000 }])
+  const state = stateOf(faults)
+  mergeIntoOutages(state)
+  expect(state.smallest.faults).toMatchObject([{ ...outage, at: 1_500_000, for: 4_000_000 }])
 })
 
 it("narrows a partition of all servers to the replicas of one shard, in fewer runs than there are servers", () =>
   fc.assert(
     fc.property(fc.shuffledSubarray(others(["s1a", "s1b", "s1c"]), { maxLength: 3 }), (companions) => {
       const side = [...companions, "s1a"]
-      const reduction = reductionOf([`partition:${side.join("+")}|${others(side).join("+")}`])
-      narrowGroups(reduction)
-      expect(reduction.smallest.faults).toMatchObject([{ target: "s1a|s1b+s1c" }])
-      expect(reduction.tried).toBeLessThan(targets.nodes.length)
+      const state = stateOf([`partition:${side.join("+")}|${others(side).join("+")}`])
+      narrowGroups(state)
+      expect(state.smallest.faults).toMatchObject([{ target: "s1a|s1b+s1c" }])
+      expect(state.tried).toBeLessThan(targets.nodes.length)
     }),
     { numRuns: runs(2) },
   ))
 
 it("stops a phase once its candidates have simulated the given number of events", () => {
-  const reduction = reductionOf([`partition:s1a|${others(["s1a"]).join("+")}`])
-  reduction.within(1, () => narrowGroups(reduction))
-  expect(reduction.tried).toBe(1)
-  expect(reduction.hasBudget).toBe(true)
+  const state = stateOf([`partition:s1a|${others(["s1a"]).join("+")}`])
+  state.within(1, () => narrowGroups(state))
+  expect(state.tried).toBe(1)
+  expect(state.hasBudget).toBe(true)
 })

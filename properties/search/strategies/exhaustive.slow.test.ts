@@ -1,7 +1,7 @@
 /** The slow counterpart of exhaustive.test.ts. */
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { inputOfBatch, sweep } from "#search"
+import { checkRange, inputOfBatch } from "#search"
 import { holds } from "#search/testing"
 import { type Entry, Kind } from "#simulator/kernel"
 import { type RunResult, run } from "#simulator/run"
@@ -57,8 +57,8 @@ describe("an exhaustive search", () => {
 
   it("is a batch whose runs can execute in any order and in chunks", () => {
     const options = { seed: 1, every: "crash", design: flawed, keepGoing: true } as const
-    const whole = sweep(short, options, 0, 60)
-    const pieces = [sweep(short, options, 20, 60), sweep(short, options, 0, 20)]
+    const whole = checkRange(short, options, 0, 60)
+    const pieces = [checkRange(short, options, 20, 60), checkRange(short, options, 0, 20)]
     expect(pieces.flatMap(({ findings }) => findings).sort((a, b) => a.run - b.run)).toEqual(whole.findings)
     expect(whole.findings.length).toBeGreaterThan(0)
     expect(whole.findings.length).toBeLessThan(60)

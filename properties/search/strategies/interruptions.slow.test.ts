@@ -10,7 +10,7 @@ import { run, type Scenario, scenarioOf } from "#simulator/run"
 import { scheduleOf } from "../../../src/search/schedule.ts"
 import { removeAndAimAgain } from "../../../src/search/shrink/aimed-faults.ts"
 import { removeUnneeded } from "../../../src/search/shrink/delta-debugging.ts"
-import { Reduction } from "../../../src/search/shrink/shrink-state.ts"
+import { ShrinkState } from "../../../src/search/shrink/shrink-state.ts"
 import { typeNameOf } from "../../../src/search/strategies/trace-analysis.ts"
 import { hasRedis, open, type Send } from "../../support/fixtures/redis/conversation.ts"
 
@@ -166,14 +166,14 @@ describe.skipIf(!hasRedis)("interrupted calls", () => {
         at: (reply?.at ?? 0) - 1,
         value: 200_000,
       } as const
-      const reduction = new Reduction(lostUpdate, { ...input, faults: [late] }, "rule", {
+      const state = new ShrinkState(lostUpdate, { ...input, faults: [late] }, "rule", {
         maxCandidates: 20,
         onTry: () => {},
       })
-      const remaining = () => reduction.smallest.operations.map(({ id }) => id)
-      removeUnneeded(reduction, "operations")
+      const remaining = () => state.smallest.operations.map(({ id }) => id)
+      removeUnneeded(state, "operations")
       expect(remaining()).toEqual(["opens", "slow", "fast"])
-      removeAndAimAgain(reduction)
+      removeAndAimAgain(state)
       expect(remaining()).toEqual(["slow", "fast"])
     }))
 

@@ -1,7 +1,7 @@
 /** A default search outlasts the timeouts of systems that it knows nothing about, whether they are quiet or busy. */
 import * as fc from "fast-check"
 import { describe, expect, it, vi } from "vitest"
-import { inputOfBatch, sweep, targetedRun } from "#search"
+import { checkRange, inputOfBatch, targetedRun } from "#search"
 import { holds } from "#search/testing"
 import { outsidePromises } from "#simulator/kernel"
 import type { Design, System } from "#simulator/kit"
@@ -28,7 +28,7 @@ const findingOf = (system: System, design: Design = {}, runs = 1000, strategy = 
     const cycle = scheduleOf(scenario, design)
     for (let nth = 1; nth < runs; nth++) {
       if (cycle[(nth - 1) % cycle.length] !== strategy) continue
-      const [finding] = sweep(scenario, { seed: 1, design }, nth, nth + 1).findings
+      const [finding] = checkRange(scenario, { seed: 1, design }, nth, nth + 1).findings
       if (finding !== undefined) return finding._tag === "violation" ? finding.invariant : finding.line
     }
     return undefined

@@ -1,7 +1,7 @@
 /** A default search runs at the speed of a system's timers, and crashes a node in the middle of an update. */
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { runOfBatch, sweep } from "#search"
+import { checkRange, runOfBatch } from "#search"
 import { faultLimitsOf, type Scenario, scenarioOf, withFaultLimits } from "#simulator/run"
 import { scenarios } from "#systems"
 import { scheduleOf } from "../../../src/search/schedule.ts"
@@ -42,7 +42,7 @@ it.each([
 ] as const)("a default search finds the bug %s, and accuses no correct design", (bug, system, knownRun) => {
   const scenario = scenarioOf(system)
   expect(findingWithin(scenario, { seed: 1, design: { bug } }, { numRuns: 1000, knownRun })?._tag).toBe("violation")
-  expect(sweep(scenario, { seed: 1 }, 0, 60).findings).toEqual([])
+  expect(checkRange(scenario, { seed: 1 }, 0, 60).findings).toEqual([])
 })
 
 it("a search with a duration still loses nodes for good", () => {

@@ -8,13 +8,13 @@ import * as Fiber from "effect/Fiber"
 import * as Latch from "effect/Latch"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { type SchedulingStrategy, Simulation, schedulingStrategies } from "#simulator/kernel"
+import { type SchedulingPolicy, Simulation, schedulingPolicies } from "#simulator/kernel"
 import { eventBudget, testNode } from "./test-node.ts"
 
 const forever = Number.MAX_SAFE_INTEGER
 
 /** Whether two concurrent read-modify-write increments on one node lose an update. */
-const lostUpdate = (seed: number, strategy: SchedulingStrategy): boolean => {
+const lostUpdate = (seed: number, policy: SchedulingPolicy): boolean => {
   const simulation = new Simulation({ seed })
   let balance = 0
   const deposit = Effect.gen(function* () {
@@ -22,7 +22,7 @@ const lostUpdate = (seed: number, strategy: SchedulingStrategy): boolean => {
     yield* Effect.sync(() => balance)
     balance = yield* Effect.sync(() => seen + 1)
   })
-  const fiber = testNode(simulation, "n1", strategy).run(Effect.all([deposit, deposit], { concurrency: "unbounded" }))
+  const fiber = testNode(simulation, "n1", policy).run(Effect.all([deposit, deposit], { concurrency: "unbounded" }))
   expect(simulation.advance(forever, eventBudget)).toBe("quiescent")
   expect(fiber.pollUnsafe()?._tag).toBe("Success")
   return balance < 2
@@ -33,28 +33,28 @@ const seeds = Array.from({ length: 400 }, (_, seed) => seed)
 describe("scheduling", () => {
   it("exposes a lost update only with preemption, and more often with more of it", () => {
     const found = Object.fromEntries(
-      schedulingStrategies.map((strategy) => [strategy, seeds.filter((seed) => lostUpdate(seed, strategy)).length]),
-    ) as Record<SchedulingStrategy, number>
+      schedulingPolicies.map((policy) => [policy, seeds.filter((seed) => lostUpdate(seed, policy)).length]),
+    ) as Record<SchedulingPolicy, number>
     expect(found.fifo).toBe(0)
     expect(found["yield/32"]).toBeGreaterThan(0)
     expect(found["yield/8"]).toBeGreaterThan(found["yield/32"])
     expect(found["yield/2"]).toBeGreaterThan(found["yield/8"])
   })
 
-  it("finishes a long program under every strategy, including yield/2", () => {
-    for (const strategy of schedulingStrategies) {
+  it("finishes a long program under every policy, including yield/2", () => {
+    for (const policy of schedulingPolicies) {
       const simulation = new Simulation({ seed: 3 })
       const long = Effect.gen(function* () {
         for (let i = 0; i < 5000; i++) yield* Effect.sync(() => i)
       })
-      const fiber = testNode(simulation, "n1", strategy).run(long)
+      const fiber = testNode(simulation, "n1", policy).run(long)
       expect(simulation.advance(forever, 50_000)).toBe("quiescent")
       expect(fiber.pollUnsafe()?._tag).toBe("Success")
     }
   })
 
   /** The order in which 6 fibers of a node finish, while `others` other nodes do the same work. */
-  const finish = (seed: number, strategy: SchedulingStrategy, others: number): readonly number[] => {
+  const finish = (seed: number, policy: SchedulingPolicy, others: number): readonly number[] => {
     const simulation = new Simulation({ seed })
     const order: number[] = []
     const walk = (name: number) =>
@@ -66,7 +66,7 @@ describe("scheduling", () => {
       Array.from({ length: 6 }, (_, name) => walk(name)),
       { concurrency: "unbounded" },
     )
-    for (let other = 0; other < others; other++) testNode(simulation, `other${other}`, strategy, other + 1).run(crowd)
+    for (let other = 0; other < others; other++) testNode(simulation, `other${other}`, policy, other + 1).run(crowd)
     order.length = 0
     const own: number[] = []
     const watched = Effect.all(
@@ -78,33 +78,33 @@ describe("scheduling", () => {
       ),
       { concurrency: "unbounded" },
     )
-    testNode(simulation, "n1", strategy, 0).run(watched)
+    testNode(simulation, "n1", policy, 0).run(watched)
     simulation.advance(forever, eventBudget)
     return own
   }
 
   it("depends only on the seed, and not on earlier runs", () => {
-    for (const strategy of schedulingStrategies) {
-      const once = seeds.slice(0, 20).map((seed) => finish(seed, strategy, 0))
-      expect(seeds.slice(0, 20).map((seed) => finish(seed, strategy, 0))).toEqual(once)
-      expect(new Set(once.map(String)).size > 1).toBe(strategy !== "fifo")
+    for (const policy of schedulingPolicies) {
+      const once = seeds.slice(0, 20).map((seed) => finish(seed, policy, 0))
+      expect(seeds.slice(0, 20).map((seed) => finish(seed, policy, 0))).toEqual(once)
+      expect(new Set(once.map(String)).size > 1).toBe(policy !== "fifo")
     }
   })
 
   it("within a node does not depend on the work of other nodes", () => {
-    for (const strategy of schedulingStrategies) {
-      for (const seed of seeds.slice(0, 20)) expect(finish(seed, strategy, 3)).toEqual(finish(seed, strategy, 0))
+    for (const policy of schedulingPolicies) {
+      for (const seed of seeds.slice(0, 20)) expect(finish(seed, policy, 3)).toEqual(finish(seed, policy, 0))
     }
   })
 
   /** The order in which 3 fibers that wait for one latch finish, when `open` opens it after 1 ms. */
   const woken = (
     seed: number,
-    strategy: SchedulingStrategy,
+    policy: SchedulingPolicy,
     open: (gate: Latch.Latch) => Effect.Effect<unknown>,
   ): string => {
     const simulation = new Simulation({ seed })
-    const { run } = testNode(simulation, "n1", strategy)
+    const { run } = testNode(simulation, "n1", policy)
     const gate = Latch.makeUnsafe(false)
     const order: number[] = []
     for (const name of [1, 2, 3]) {
@@ -125,7 +125,7 @@ describe("scheduling", () => {
     ["a task", (gate: Latch.Latch) => gate.open],
     ["a timer", (gate: Latch.Latch) => Effect.sync(() => setTimeout(() => gate.openUnsafe(), 1))],
   ])("explores every order of the fibers that wait for a latch that %s opens", (_, open) => {
-    const orders = (strategy: SchedulingStrategy) => new Set(seeds.map((seed) => woken(seed, strategy, open)))
+    const orders = (policy: SchedulingPolicy) => new Set(seeds.map((seed) => woken(seed, policy, open)))
     expect(orders("fifo")).toEqual(new Set(["123"]))
     expect(orders("yield/8").size).toBe(6)
   })
@@ -254,9 +254,9 @@ describe("a run", () => {
 describe("a crashed process", () => {
   it("runs nothing more, not even finalizers", async () => {
     await fc.assert(
-      fc.property(fc.nat(20_000), fc.constantFrom(...schedulingStrategies), (instant, strategy) => {
+      fc.property(fc.nat(20_000), fc.constantFrom(...schedulingPolicies), (instant, policy) => {
         const simulation = new Simulation({ seed: 5 })
-        const { process, run } = testNode(simulation, "n1", strategy)
+        const { process, run } = testNode(simulation, "n1", policy)
         const done: [string, number][] = []
         const record = (word: string) => Effect.sync(() => done.push([word, simulation.now]))
         const busy = Effect.forever(Effect.andThen(record("busy"), Effect.sleep(1)))

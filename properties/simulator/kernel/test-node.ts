@@ -13,7 +13,7 @@ import {
   NodeClock,
   NodeRandom,
   Process,
-  type SchedulingStrategy,
+  type SchedulingPolicy,
   type Simulation,
 } from "#simulator/kernel"
 
@@ -27,11 +27,11 @@ export interface TestNode {
 export const testNode = (
   simulation: Simulation,
   name = "n1",
-  strategy: SchedulingStrategy = "fifo",
+  policy: SchedulingPolicy = "fifo",
   node = 0,
 ): TestNode => {
   const hardware = new HardwareClock()
-  const process = new Process(simulation, node, hashText(name), strategy, hardware)
+  const process = new Process(simulation, node, hashText(name), policy, hardware)
   const context = Context.makeUnsafe<never>(
     new Map<string, unknown>([
       [Scheduler.Scheduler.key, process],

@@ -4,7 +4,7 @@
  */
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { schedulingStrategies } from "#simulator/kernel"
+import { schedulingPolicies } from "#simulator/kernel"
 import {
   checkFault,
   defaultStormOptions,
@@ -28,7 +28,7 @@ describe("a storm", () => {
     for (const input of drawn.slice(0, 200)) expectRunnable(input)
   })
 
-  it("generates every family, every strategy, and every kind except single-message faults and untolerated damage", () => {
+  it("generates every family, every scheduling policy, and every kind except single-message faults and untolerated damage", () => {
     const damages = Object.values(correct.system.tolerates({ nodes: 3 }, {}).damages).flat()
     const kinds = (Object.keys(faultKinds) as FaultKind[]).filter(
       (kind) =>
@@ -43,7 +43,7 @@ describe("a storm", () => {
     const faults = drawn.flatMap((input) => input.faults)
     expect(new Set(faults.map(({ kind }) => kind))).toEqual(new Set(kinds))
     expect(new Set(faults.map(({ kind }) => faultShape(kind).family)).size).toBe(5)
-    expect(new Set(drawn.map(({ strategy }) => strategy))).toEqual(new Set(schedulingStrategies))
+    expect(new Set(drawn.map(({ strategy }) => strategy))).toEqual(new Set(schedulingPolicies))
     expect(faults.length / drawn.length).toBeGreaterThan(4)
   })
 

@@ -11,7 +11,7 @@ import * as Rpc from "effect/rpc/Rpc"
 import * as RpcGroup from "effect/rpc/RpcGroup"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { dropReasons, Kind, kindName, schedulingStrategies } from "#simulator/kernel"
+import { dropReasons, Kind, kindName, schedulingPolicies } from "#simulator/kernel"
 import { defineSystem } from "#simulator/kit"
 import { defaultStormOptions, type Input, Run, storm } from "#simulator/run"
 import { Facts, type Fault, faultShape, Network, type Program } from "#simulator/world"
@@ -126,14 +126,19 @@ const simulate = (
   silent: string | undefined,
   faults: readonly Fault[],
   seed: number,
-  strategy: (typeof schedulingStrategies)[number],
+  schedulingPolicy: (typeof schedulingPolicies)[number],
 ) => {
   const programs: Record<string, Program> = {}
   for (const pair of shown) {
     programs[`c${pair}`] = pair === silent ? () => Effect.never : retryingClient(`s${pair}`)
     programs[`s${pair}`] = echoServer
   }
-  const world = testWorld(programs, { seed, strategy, faults: [...everywhere, ...faults], calmAt: 200 * millis })
+  const world = testWorld(programs, {
+    seed,
+    schedulingPolicy,
+    faults: [...everywhere, ...faults],
+    calmAt: 200 * millis,
+  })
   world.advance(190 * millis, eventBudget)
   expect(world.defects).toEqual([])
   return world
@@ -141,14 +146,14 @@ const simulate = (
 
 describe("independent pairs of a client and its server", () => {
   const others = (pair: string) => pairs.filter((each) => each !== pair).flatMap(ends)
-  const setting = [fc.constantFrom(...pairs), fc.nat(0xffff_ffff), fc.constantFrom(...schedulingStrategies)] as const
+  const setting = [fc.constantFrom(...pairs), fc.nat(0xffff_ffff), fc.constantFrom(...schedulingPolicies)] as const
 
-  it("are unaffected by removing another client's program, under every strategy", async () => {
+  it("are unaffected by removing another client's program, under every scheduling policy", async () => {
     await fc.assert(
-      fc.property(fc.array(own, { maxLength: 4 }), ...setting, (drawn, pair, seed, strategy) => {
+      fc.property(fc.array(own, { maxLength: 4 }), ...setting, (drawn, pair, seed, schedulingPolicy) => {
         const faults = drawn.map(faultOf)
-        const whole = simulate(pairs, undefined, faults, seed, strategy)
-        const less = simulate(pairs, pair, faults, seed, strategy)
+        const whole = simulate(pairs, undefined, faults, seed, schedulingPolicy)
+        const less = simulate(pairs, pair, faults, seed, schedulingPolicy)
         expect(entriesOf(whole.simulation.trace, whole.nodes, others(pair)).length).toBeGreaterThan(80)
         expect(entriesOf(less.simulation.trace, less.nodes, others(pair))).toEqual(
           entriesOf(whole.simulation.trace, whole.nodes, others(pair)),
@@ -163,14 +168,14 @@ describe("independent pairs of a client and its server", () => {
 
   it("are unaffected by removing another pair", async () => {
     await fc.assert(
-      fc.property(...setting, (pair, seed, strategy) => {
-        const whole = simulate(pairs, undefined, [], seed, strategy)
+      fc.property(...setting, (pair, seed, schedulingPolicy) => {
+        const whole = simulate(pairs, undefined, [], seed, schedulingPolicy)
         const less = simulate(
           pairs.filter((each) => each !== pair),
           undefined,
           [],
           seed,
-          strategy,
+          schedulingPolicy,
         )
         expect(entriesOf(less.simulation.trace, less.nodes, others(pair))).toEqual(
           entriesOf(whole.simulation.trace, whole.nodes, others(pair)),
@@ -186,11 +191,11 @@ describe("independent pairs of a client and its server", () => {
         fc.array(own, { minLength: 1, maxLength: 5 }),
         fc.nat(),
         ...setting,
-        (drawn, nth, _, seed, strategy) => {
+        (drawn, nth, _, seed, schedulingPolicy) => {
           const removed = drawn[nth % drawn.length] as (typeof drawn)[number]
-          const whole = simulate(pairs, undefined, drawn.map(faultOf), seed, strategy)
+          const whole = simulate(pairs, undefined, drawn.map(faultOf), seed, schedulingPolicy)
           const rest = drawn.filter((each) => each !== removed).map(faultOf)
-          const less = simulate(pairs, undefined, rest, seed, strategy)
+          const less = simulate(pairs, undefined, rest, seed, schedulingPolicy)
           expect(entriesOf(less.simulation.trace, less.nodes, others(removed.pair))).toEqual(
             entriesOf(whole.simulation.trace, whole.nodes, others(removed.pair)),
           )
@@ -233,10 +238,10 @@ describe("a service that does not propagate causes", () => {
     server: string,
     faults: readonly Fault[],
     seed: number,
-    strategy: (typeof schedulingStrategies)[number],
+    schedulingPolicy: (typeof schedulingPolicies)[number],
   ) => {
     const programs = { ...Object.fromEntries(servers.map((each) => [each, echoServer])), asker }
-    const world = testWorld(programs, { seed, strategy, faults: [...everywhere, ...faults] })
+    const world = testWorld(programs, { seed, schedulingPolicy, faults: [...everywhere, ...faults] })
     world.advance(300 * millis, eventBudget)
     expect(world.defects).toEqual([])
     return [...world.simulation.trace].flatMap(({ at, kind, value }) => {
@@ -252,13 +257,13 @@ describe("a service that does not propagate causes", () => {
       fc.property(
         ...drawn,
         fc.nat(0xffff_ffff),
-        fc.constantFrom(...schedulingStrategies),
-        (server, kind, at, seed, strategy) => {
-          const baseline = beside(server, [], seed, strategy)
+        fc.constantFrom(...schedulingPolicies),
+        (server, kind, at, seed, schedulingPolicy) => {
+          const baseline = beside(server, [], seed, schedulingPolicy)
           expect(baseline.length).toBeGreaterThan(20)
-          expect(beside(server, [fault(kind, server, at * millis, { for: 40 * millis })], seed, strategy)).toEqual(
-            baseline,
-          )
+          expect(
+            beside(server, [fault(kind, server, at * millis, { for: 40 * millis })], seed, schedulingPolicy),
+          ).toEqual(baseline)
         },
       ),
       { numRuns: 25 },

@@ -3,7 +3,7 @@ import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { type DropReason, epochMillis, schedulingStrategies } from "#simulator/kernel"
+import { type DropReason, epochMillis, schedulingPolicies } from "#simulator/kernel"
 import {
   type Fault,
   type FaultKind,
@@ -92,9 +92,15 @@ describe("every message", () => {
       fc.property(
         fc.array(anyFault, { maxLength: 8, size: "max" }),
         fc.nat(0xffff_ffff),
-        fc.constantFrom(...schedulingStrategies),
-        (faults, seed, strategy) => {
-          const world = testWorld(programs, { seed, strategy, faults, calmAt, regions: { c: "west", d: "west" } })
+        fc.constantFrom(...schedulingPolicies),
+        (faults, seed, schedulingPolicy) => {
+          const world = testWorld(programs, {
+            seed,
+            schedulingPolicy,
+            faults,
+            calmAt,
+            regions: { c: "west", d: "west" },
+          })
           world.faults.startRecovery(calmAt, ids)
           // Run until no message is in flight. A tailed latency is at most 100× its scale, and up to 8 faults add up.
           expect(world.advance(calmAt + 8 * 100 * 60 * millis, eventBudget)).toBe("quiescent")

@@ -7,7 +7,7 @@ import * as Effect from "effect/Effect"
 import * as FileSystem from "effect/FileSystem"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { epochMillis, Kind, kindName, schedulingStrategies } from "#simulator/kernel"
+import { epochMillis, Kind, kindName, schedulingPolicies } from "#simulator/kernel"
 import { type Fault, type FaultKind, Network, type Program, type World } from "#simulator/world"
 import {
   eventBudget,
@@ -77,9 +77,9 @@ describe("a node that crashes", () => {
       fc.property(
         fc.nat(150_000),
         fc.integer({ min: 1, max: 150_000 }),
-        fc.constantFrom(...schedulingStrategies),
-        (at, lasts, strategy) => {
-          const { world, actions, words } = simulate([fault("crash", "a", at, { for: lasts })], { strategy })
+        fc.constantFrom(...schedulingPolicies),
+        (at, lasts, schedulingPolicy) => {
+          const { world, actions, words } = simulate([fault("crash", "a", at, { for: lasts })], { schedulingPolicy })
           down(actions, at, at + lasts)
           expect(words).not.toContain("finalized")
           expect(words).not.toContain("child finalized")
@@ -162,9 +162,9 @@ describe("a node that is paused", () => {
       fc.property(
         fc.nat(150_000),
         fc.integer({ min: 1, max: 150_000 }),
-        fc.constantFrom(...schedulingStrategies),
-        (at, lasts, strategy) => {
-          const { world, actions, words } = simulate([fault("pause", "a", at, { for: lasts })], { strategy })
+        fc.constantFrom(...schedulingPolicies),
+        (at, lasts, schedulingPolicy) => {
+          const { world, actions, words } = simulate([fault("pause", "a", at, { for: lasts })], { schedulingPolicy })
           down(actions, at, at + lasts)
           expect(words).not.toContain("booted")
           expect(words).not.toContain("finalized")
@@ -449,8 +449,8 @@ describe("the recovery phase", () => {
       fc.property(
         fc.array(one, { maxLength: 8 }),
         cores,
-        fc.constantFrom(...schedulingStrategies),
-        (drawn, core, strategy) => {
+        fc.constantFrom(...schedulingPolicies),
+        (drawn, core, schedulingPolicy) => {
           const faults = drawn.map(({ kind, node, at, lasts }, i) =>
             fault(kind, kind === "power" ? "east" : kind === "upgrade" ? "*" : node, at * millis, {
               id: `f${i}`,
@@ -460,7 +460,13 @@ describe("the recovery phase", () => {
           const talk = sender(["a", "b", "c", "d"], 150, 10)
           const programs = { a: talk, b: talk, c: talk, d: talk, client: talk }
           const calmAt = 200 * millis
-          const world = testWorld(programs, { faults, calmAt, strategy, clients: ["client"], regions: { d: "west" } })
+          const world = testWorld(programs, {
+            faults,
+            calmAt,
+            schedulingPolicy,
+            clients: ["client"],
+            regions: { d: "west" },
+          })
           world.faults.startRecovery(calmAt, core)
           // A fault that starts during the recovery phase is ignored.
           world.faults.inject(fault("crash", core[0] as string, 300 * millis, { id: "late" }))

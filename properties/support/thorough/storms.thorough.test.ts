@@ -1,7 +1,7 @@
 /** Searches every correct scenario, and the fix of every flawed one, for bugs with a new seed. */
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { type BatchOptions, sizeOfBatch, sweep } from "#search"
+import { type BatchOptions, checkRange, sizeOfBatch } from "#search"
 import { drawValues, type Scenario } from "#simulator/run"
 import { scenarios } from "#systems"
 import { isLong, isMain, seed } from "./scale.ts"
@@ -16,7 +16,7 @@ const expectToHold = (scenario: Scenario, batch: BatchOptions, nth: number): voi
   const runs = batch.every === undefined ? `--runs ${nth + 1}` : `--every ${batch.every}`
   const design = Object.entries(batch.design ?? {}).map(([choice, value]) => ` --design ${choice}=${value}`)
   const command = `npx snowglobe shake ${scenario.name}${design.join("")} --seed ${batch.seed} ${runs}`
-  expect(sweep(scenario, batch, nth, nth + 1).findings, command).toEqual([])
+  expect(checkRange(scenario, batch, nth, nth + 1).findings, command).toEqual([])
 }
 
 const runsOf = (name: string): number => {

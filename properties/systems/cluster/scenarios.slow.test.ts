@@ -1,7 +1,7 @@
 /** The slow counterpart of scenarios.test.ts. */
 import * as fc from "fast-check"
 import { assert, describe, expect, it } from "vitest"
-import { shake, shrinkFound, sweep } from "#search"
+import { checkRange, shake, shrinkFound } from "#search"
 import { type Events, facts, requests, responses, returns, successes } from "#simulator/kit"
 import { collect, defineScenario, type Input, run } from "#simulator/run"
 import { cluster } from "#systems/cluster"
@@ -80,7 +80,7 @@ it("rows, requests and responses do not grow during a long run", () => {
 
 it("the search checks the failover bound in at least 1 of 10 runs", () => {
   // These runs are one cycle of the strategies. Run 0, the script, is left out.
-  const { tally, findings } = sweep(named("storm"), { seed: 2 }, 1, 1 + scheduleOf(named("storm")).length)
+  const { tally, findings } = checkRange(named("storm"), { seed: 2 }, 1, 1 + scheduleOf(named("storm")).length)
   expect(findings).toEqual([])
   expect(tally.exercised["service-survives-a-region"]).toBeGreaterThanOrEqual(tally.runs / 10)
 })
@@ -174,7 +174,7 @@ describe("a search with ack=local", () => {
   it.each([1, 2, 3])("shrinks a random run of seed %i that loses an order to one that still does", (seed) => {
     const options = { seed, design, invariant: lost }
     // Run 0 is the script.
-    const [finding] = sweep(storm, options, 1, 200).findings
+    const [finding] = checkRange(storm, options, 1, 200).findings
     assert(finding?._tag === "violation")
     // Shrinking keeps the way in which the order is lost. A loss during a resharding needs more faults than the simplest one.
     const { input, otherwise } = shrinkFound(storm, options, finding)

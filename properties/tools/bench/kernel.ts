@@ -18,7 +18,7 @@ const worldOf = (ids: readonly string[], program: (nth: number) => ReturnType<Pr
   const topology = { local: [1000, 7000], remote: [1000, 7000], clients: ["east"], sync: [1000, 6000] } as const
   return new World({
     seed: 1,
-    strategy: "fifo",
+    schedulingPolicy: "fifo",
     calmAt: Number.MAX_SAFE_INTEGER,
     keep: "everything",
     nodes: ids.map((id, nth) => ({

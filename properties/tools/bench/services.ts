@@ -1,5 +1,5 @@
 /** The speed of unmodified Node services: with Express, and with a Redis node. */
-import { sweep } from "#search"
+import { checkRange } from "#search"
 import { outsidePromises } from "#simulator/kernel"
 import type { Scenario } from "#simulator/run"
 import { loadScenarios } from "../../../src/cli/load/catalogue.ts"
@@ -23,7 +23,7 @@ export const express = async ({ runs, rounds }: Effort): Promise<Table> => {
   const scenario = await stormOf("express")
   const rates = await repeated(rounds, async () => {
     const before = cpuMicros()
-    const { tally } = await outsidePromises(() => sweep(scenario, { seed: 1, keepGoing: true }, 0, runs))
+    const { tally } = await outsidePromises(() => checkRange(scenario, { seed: 1, keepGoing: true }, 0, runs))
     assertCount("runs", tally.runs, runs)
     return (1e6 * runs) / (cpuMicros() - before)
   })
@@ -51,7 +51,7 @@ export const redis = async ({ runs, rounds }: Effort): Promise<Table> => {
   const scenario = await stormOf("ioredis")
   const passes = await repeated(rounds, async () => {
     const before = cpuSeconds()
-    const { tally, findings } = await outsidePromises(() => sweep(scenario, { seed: 1 }, 0, runs))
+    const { tally, findings } = await outsidePromises(() => checkRange(scenario, { seed: 1 }, 0, runs))
     assertCount("runs before a violation or an error", tally.runs - findings.length, runs)
     const [own = 0, server = 0] = cpuSeconds().map((seconds, nth) => seconds - (before[nth] ?? 0))
     return { own, server }

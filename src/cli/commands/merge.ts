@@ -2,7 +2,7 @@
 import * as Argument from "effect/cli/Argument"
 import * as Command from "effect/cli/Command"
 import * as Effect from "effect/Effect"
-import { SweepAggregator } from "#search"
+import { BatchAggregator } from "#search"
 import { withFaultLimits, withParameters } from "#simulator/run"
 import { launcher, listed, quote } from "#simulator/text"
 import { deepEqual } from "#simulator/util"
@@ -63,7 +63,7 @@ export const merge = Command.make(
         )
       }
     }
-    const sum = new SweepAggregator(batch, runRangeOf({ ...first, nth: 1 }).from, runs)
+    const sum = new BatchAggregator(batch, runRangeOf({ ...first, nth: 1 }).from, runs)
     for (const shard of shards) sum.add(chunkOf(shard))
     if (!sum.isComplete) {
       const missing = Array.from({ length: of }, (_, nth) => nth + 1).filter(

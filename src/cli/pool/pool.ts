@@ -9,14 +9,14 @@ import * as Context from "effect/Context"
 import * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"
 import {
+  type BatchAggregator,
+  type BatchTally,
   lostRun,
   type MatrixRowResult,
   nameOfRun,
   recoversLater,
   runOfBatch,
   type ShakeResult,
-  type SweepAggregator,
-  type SweepTally,
   toShakeResult,
   toShrink,
   type ViolationFinding,
@@ -135,7 +135,7 @@ const untilInterrupted = (pool: Effect.Effect<void>, stop: Effect.Effect<void> =
 export const maxJobs = 64
 
 export interface Progress {
-  readonly tally: SweepTally
+  readonly tally: BatchTally
   /** How many of the tally's runs an earlier command completed. */
   readonly resumedRuns?: number
   /** The number of distinct violations and errors. */
@@ -154,7 +154,7 @@ export interface PoolShakeOptions {
   /** The files of `--load`. */
   readonly load: readonly string[]
   /** The range of runs, with the results that are already known. The pool adds its results to it. */
-  readonly sum: SweepAggregator
+  readonly sum: BatchAggregator
   /** A shard does not shrink its findings, because `merge` does that. */
   readonly isShard?: boolean
   /** Receives the sources of the runs, several times. */
@@ -202,7 +202,7 @@ class ShakeScheduler implements Scheduler {
   readonly #startedAt = performance.now()
   readonly #violations: ViolationFound[] = []
   /** The runs that lost workers left unfinished. */
-  readonly #requeued: (Task & { readonly _tag: "sweep" })[] = []
+  readonly #requeued: (Task & { readonly _tag: "checkRange" })[] = []
   #nextRun: number
   /** The remaining tasks of the second phase (shrinking, or the check for leaked state). Undefined during the first phase. */
   #followUps: Task[] | undefined = undefined
@@ -230,7 +230,7 @@ class ShakeScheduler implements Scheduler {
   }
 
   isNeeded({ _tag }: Task): boolean {
-    return _tag !== "help" && (_tag !== "sweep" || this.#followUps === undefined)
+    return _tag !== "help" && (_tag !== "checkRange" || this.#followUps === undefined)
   }
 
   next(workers: number): Task | undefined {
@@ -246,7 +246,7 @@ class ShakeScheduler implements Scheduler {
     if (from >= Math.min(end, last) || performance.now() - this.#startedAt >= timeMillis) return undefined
     const size = this.#chunkSize(workers)
     this.#nextRun = Math.min(end, from + size)
-    return { _tag: "sweep", from, to: this.#nextRun }
+    return { _tag: "checkRange", from, to: this.#nextRun }
   }
 
   /** The number of runs that take `chunkMillis` at the rate so far. The first runs are handed out one by one. */
@@ -258,14 +258,14 @@ class ShakeScheduler implements Scheduler {
   }
 
   /**
-   * Ends the sweep once all running chunks come after the first failure, and queues the findings for shrinking. Without findings, a loaded
+   * Ends the batch once all running chunks come after the first failure, and queues the findings for shrinking. Without findings, a loaded
    * system is checked for state that leaks between runs. The test suite checks the built-in systems for that.
    */
   startNextPhase(running: readonly Task[]): boolean {
     const { sum, isShard, load, shrinkMillis, viewer, onViolation } = this.#options
     if (this.#followUps !== undefined) return false
-    if (running.some((task) => task._tag === "sweep" && task.from < sum.last)) return false
-    const { findings } = sum.swept
+    if (running.some((task) => task._tag === "checkRange" && task.from < sum.last)) return false
+    const { findings } = sum.checked
     const violations = isShard ? [] : toShrink(findings)
     if (viewer === undefined) for (const found of violations) onViolation?.(found)
     const pending = shrinkMillis === 0 ? [] : violations
@@ -285,8 +285,8 @@ class ShakeScheduler implements Scheduler {
     else if (message._tag === "alive" && task._tag === "shrink") {
       this.#shrinks++
       this.#reportProgress()
-    } else if (message._tag === "swept" && task._tag === "sweep") {
-      this.#options.sum.add({ ...task, swept: message.swept })
+    } else if (message._tag === "checkedRange" && task._tag === "checkRange") {
+      this.#options.sum.add({ ...task, checked: message.checked })
       this.#reportProgress()
     }
   }
@@ -316,7 +316,7 @@ class ShakeScheduler implements Scheduler {
 
   onLost(task: Task, lastRun: number, why: string, input?: Input): void {
     if (!this.isNeeded(task)) return
-    if (task._tag === "sweep") {
+    if (task._tag === "checkRange") {
       // Until a worker reports the first run of a chunk, `lastRun` is still from its previous chunk.
       const at = Math.max(task.from, lastRun)
       this.#options.sum.add(lostRun(at, why, input))
@@ -346,7 +346,7 @@ class ShakeScheduler implements Scheduler {
 
   /** The result so far, without the runs after the finding that ended the search. */
   result(): ShakeResult {
-    const { tally, findings } = this.#options.sum.swept
+    const { tally, findings } = this.#options.sum.checked
     // A signal or the time limit can end the shrinking. The violation is then reported with the smallest input so far.
     const pending = (this.#options.isShard ? [] : toShrink(findings)).filter(({ run }) =>
       this.#violations.every((each) => each.run !== run),

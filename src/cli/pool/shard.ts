@@ -3,7 +3,7 @@ import * as Console from "effect/Console"
 import * as Effect from "effect/Effect"
 import * as Result from "effect/Result"
 import * as Schema from "effect/Schema"
-import { SweepAggregator, type SweepChunk, SweepResult } from "#search"
+import { BatchAggregator, type BatchChunk, RangeResult } from "#search"
 import { formatFileError, readJson } from "#simulator/files"
 import { canonicalJson, type Scenario, sizeLimits, writeOutput } from "#simulator/run"
 import { plural, quote } from "#simulator/text"
@@ -33,7 +33,8 @@ const Shard = Schema.Struct({
   /** This is shard `nth` of `of`, counted from 1. */
   nth: upTo(maxShards),
   of: upTo(maxShards),
-  swept: SweepResult,
+  /** The result of its runs. */
+  swept: RangeResult,
   /** Whether the scripted run gave the same trace before and after the other runs. */
   isRepeatable: Schema.Boolean,
 })
@@ -58,10 +59,10 @@ export const runRangeOf = ({ batch, runs, nth, of }: ShardPosition) => ({
   to: Math.floor((runs * nth) / of),
 })
 
-export const chunkOf = (shard: Shard): SweepChunk => ({ ...runRangeOf(shard), swept: shard.swept })
+export const chunkOf = (shard: Shard): BatchChunk => ({ ...runRangeOf(shard), checked: shard.swept })
 
 /** The first passing runs of a shard, apart from the script and the corpus. `merge` repeats them. */
-const samplesOf = (position: ShardPosition, { tally, findings }: SweepResult): readonly number[] => {
+const samplesOf = (position: ShardPosition, { tally, findings }: RangeResult): readonly number[] => {
   const { from } = runRangeOf(position)
   const end = Math.min(from + tally.runs, findings[0]?.run ?? Number.POSITIVE_INFINITY)
   const first = Math.max(from, 1)
@@ -81,7 +82,7 @@ export const runShard = Effect.fnUntraced(function* (
   path: string,
 ) {
   const { from, to } = runRangeOf(position)
-  const sum = new SweepAggregator(options.batch, from, to)
+  const sum = new BatchAggregator(options.batch, from, to)
   let sources: readonly Source[] = [{ kind: "code", name: scenario.name, value: codeHash(options.load) }]
   const onSources = (more: readonly Source[]) => {
     sources = unionOf(sources, more)
@@ -89,14 +90,14 @@ export const runShard = Effect.fnUntraced(function* (
   const { isInterrupted, isRepeatable } = yield* shakeInPool(scenario, { ...options, sum, isShard: true, onSources })
   if (isInterrupted)
     return yield* Effect.andThen(note(`interrupted, so ${quote(path)} was not written`), exitWith(exitCodes.unknown))
-  const { swept } = sum
+  const { checked } = sum
   // The hash of the code covers all that a built-in system depends on.
   if (options.load.length > 0)
-    onSources(yield* Effect.forEach(samplesOf(position, swept), (nth) => sourceOfRun(scenario, options.batch, nth)))
-  yield* accept(writeShard(path, { ...position, sources, swept, isRepeatable }))
-  const found = swept.findings.length === 0 ? "" : `, ${swept.findings.length} failed`
+    onSources(yield* Effect.forEach(samplesOf(position, checked), (nth) => sourceOfRun(scenario, options.batch, nth)))
+  yield* accept(writeShard(path, { ...position, sources, swept: checked, isRepeatable }))
+  const found = checked.findings.length === 0 ? "" : `, ${checked.findings.length} failed`
   yield* Console.log(
-    `${scenario.name}: ${plural(swept.tally.runs, "run")}${found}, saved to ${path} for snowglobe merge`,
+    `${scenario.name}: ${plural(checked.tally.runs, "run")}${found}, saved to ${path} for snowglobe merge`,
   )
 })
 

@@ -1,5 +1,5 @@
 /** The search of a slide. It runs in the talk's own process, so that every rehearsal shows the same frames. */
-import { addTallies, emptyTally, type SweepFinding, shrinkFound, sweep, toShrink, warningsOf } from "#search"
+import { addTallies, type BatchFinding, checkRange, emptyTally, shrinkFound, toShrink, warningsOf } from "#search"
 import type { Interruptible } from "#simulator/util"
 import type { Playback } from "#ui"
 
@@ -9,12 +9,12 @@ const maxRuns = 1000
 export function* searchInSteps(playback: Playback, runs = playback.search.numRuns ?? maxRuns): Interruptible<void> {
   const { scenario, seed, design, corpus = [], first, invariant } = playback.search
   const batch = { seed, design, corpus, ...(invariant !== undefined && { invariant }) }
-  const findings: SweepFinding[] = []
+  const findings: BatchFinding[] = []
   let tally = emptyTally
   for (let nth = first; nth < runs; nth++) {
-    const swept = sweep(scenario, { ...batch, onChecked: (run) => playback.addRun(run) }, nth, nth + 1)
-    findings.push(...swept.findings)
-    tally = addTallies(tally, swept.tally)
+    const checked = checkRange(scenario, { ...batch, onChecked: (run) => playback.addRun(run) }, nth, nth + 1)
+    findings.push(...checked.findings)
+    tally = addTallies(tally, checked.tally)
     const [found] = toShrink(findings)
     yield
     if (playback.marks.at(-1) === "error") return playback.end("error", `Run ${nth + 1} has ended in an error.`)

@@ -6,7 +6,7 @@
 import { hostname } from "node:os"
 import type * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
-import { lostRun, SweepAggregator } from "#search"
+import { BatchAggregator, lostRun } from "#search"
 import { type Input, withLoadFlags } from "#simulator/run"
 import { plural } from "#simulator/text"
 import { type FromWorker, type Task, WorkerProcess } from "../pool/worker-process.ts"
@@ -94,7 +94,7 @@ class TaskRunner {
     this.#batch = batch
     this.#sources = []
     const done: Effect.Effect<TaskResult, UsageError> =
-      task._tag === "sweep" ? this.#sweep(setting, task) : this.#checkRow(setting, task)
+      task._tag === "checkRange" ? this.#checkRange(setting, task) : this.#checkRow(setting, task)
     return Effect.map(done, (result) => ({ result, sources: this.#sources }))
   }
 
@@ -115,19 +115,19 @@ class TaskRunner {
    * Executes a range of runs. A run is reported as a failure only if the process dies in it twice, because a process can also die when the
    * machine is short of memory or shutting down.
    */
-  readonly #sweep = Effect.fnUntraced(function* (
+  readonly #checkRange = Effect.fnUntraced(function* (
     this: TaskRunner,
     setting: JobSettings,
-    { from, to }: Task & { readonly _tag: "sweep" },
+    { from, to }: Task & { readonly _tag: "checkRange" },
   ) {
-    const sum = new SweepAggregator(setting.batch ?? {}, from, to)
+    const sum = new BatchAggregator(setting.batch ?? {}, from, to)
     let end = to
     let suspect: number | undefined
     while (!sum.isComplete) {
       const task = { from: sum.next, to: end }
-      const response = yield* this.#request(setting, { _tag: "sweep", ...task })
-      if (response._tag === "swept") {
-        sum.add({ ...task, swept: response.swept })
+      const response = yield* this.#request(setting, { _tag: "checkRange", ...task })
+      if (response._tag === "checkedRange") {
+        sum.add({ ...task, checked: response.checked })
         end = to
       } else if (response._tag === "lost") {
         // Until a worker reports the first run of a task, its run number is still from the previous task.
@@ -138,10 +138,10 @@ class TaskRunner {
         suspect = at
       }
     }
-    const { swept } = sum
-    if (this.#load.length === 0 || swept.findings.length > 0) return { swept, isRepeatable: true }
+    const { checked } = sum
+    if (this.#load.length === 0 || checked.findings.length > 0) return { checked, isRepeatable: true }
     const again = yield* this.#request(setting, { _tag: "repeat" })
-    return { swept, isRepeatable: again._tag !== "repeated" || again.isSame }
+    return { checked, isRepeatable: again._tag !== "repeated" || again.isSame }
   })
 }
 

@@ -8,7 +8,7 @@ import type { TcpSegment } from "#simulator/kit"
 import { type Input, realServersOf } from "#simulator/run"
 import { type Fault, targetsOneMessage } from "#simulator/world"
 import { removalCandidates } from "./delta-debugging.ts"
-import type { Reduction } from "./shrink-state.ts"
+import type { ShrinkState } from "./shrink-state.ts"
 
 /** Each candidate costs a replay for each fault, so inputs with more are left to the other passes. */
 const maxFaults = 3
@@ -19,8 +19,8 @@ const extraTime = 500_000
  * The data that a run sends on its connections. `name` has the two nodes, and the latest request without its numbers and strings. The text
  * of a response is not used, because it depends on the calls that are removed.
  */
-const dataSentIn = (reduction: Reduction, input: Input) => {
-  const { trace, world, keyOf } = reduction.replay(input)
+const dataSentIn = (state: ShrinkState, input: Input) => {
+  const { trace, world, keyOf } = state.replay(input)
   const requests = new Map<string, string>()
   const sent = [...trace].flatMap(({ kind, at, node, peer, n, value }) => {
     const segment = value as TcpSegment | null
@@ -47,9 +47,9 @@ const aimOf = ({ kind, target, at }: Fault, sent: readonly Sent[]): Sent | undef
 }
 
 /** Adds a fault to an input, and moves it from the `old` message to the nearest one with the same name. */
-const withAimed = (reduction: Reduction, input: Input, fault: Fault, old: Sent | undefined): Input => {
+const withAimed = (state: ShrinkState, input: Input, fault: Fault, old: Sent | undefined): Input => {
   const distance = ({ at }: Sent) => Math.abs(at - (old?.at ?? 0))
-  const similar = old === undefined ? [] : dataSentIn(reduction, input).filter(({ name }) => name === old.name)
+  const similar = old === undefined ? [] : dataSentIn(state, input).filter(({ name }) => name === old.name)
   const [now] = similar.sort((a, b) => distance(a) - distance(b))
   const at = Math.max(0, fault.at + (old && now ? now.at - old.at : 0))
   const target = now && targetsOneMessage(fault.kind) ? now.target : fault.target
@@ -57,25 +57,25 @@ const withAimed = (reduction: Reduction, input: Input, fault: Fault, old: Sent |
 }
 
 /** Removes faults and operations, and moves each remaining fault with the message that it aims at. */
-export const removeAndAimAgain = (reduction: Reduction): void => {
-  if (realServersOf(reduction.scenario).length === 0 || reduction.smallest.faults.length > maxFaults) return
+export const removeAndAimAgain = (state: ShrinkState): void => {
+  if (realServersOf(state.scenario).length === 0 || state.smallest.faults.length > maxFaults) return
   // A rolling restart stops its nodes at different times, so it aims at no single message, and the replays would be wasted.
-  if (reduction.smallest.faults.every(({ kind }) => kind === "upgrade")) return
+  if (state.smallest.faults.every(({ kind }) => kind === "upgrade")) return
   let sent: readonly Sent[] | undefined
   const tryAimed = ({ faults, ...rest }: Input): boolean => {
-    if (faults.length === 0 || !reduction.hasBudget) return false
-    const before = sent ?? dataSentIn(reduction, reduction.smallest)
-    const extra = reduction.isEventual ? 0 : extraTime
+    if (faults.length === 0 || !state.hasBudget) return false
+    const before = sent ?? dataSentIn(state, state.smallest)
+    const extra = state.isEventual ? 0 : extraTime
     let input: Input = { ...rest, faults: [], calmAt: rest.calmAt + extra, until: rest.until + extra }
     for (const fault of faults.toSorted((a, b) => a.at - b.at))
-      input = withAimed(reduction, input, fault, aimOf(fault, before))
-    const isAccepted = reduction.tryCandidate(input)
+      input = withAimed(state, input, fault, aimOf(fault, before))
+    const isAccepted = state.tryCandidate(input)
     sent = isAccepted ? undefined : before
     return isAccepted
   }
   for (const list of ["faults", "operations"] as const) {
-    const candidates = removalCandidates<unknown>(() => reduction.smallest[list], false)
+    const candidates = removalCandidates<unknown>(() => state.smallest[list], false)
     for (let next = candidates.next(); next.done !== true; )
-      next = candidates.next(next.value.length > 0 && tryAimed({ ...reduction.smallest, [list]: next.value }))
+      next = candidates.next(next.value.length > 0 && tryAimed({ ...state.smallest, [list]: next.value }))
   }
 }

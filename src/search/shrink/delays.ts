@@ -9,7 +9,7 @@ import {
   messageDelayOf,
   parseMessageTarget,
 } from "#simulator/world"
-import type { Reduction } from "./shrink-state.ts"
+import type { ShrinkState } from "./shrink-state.ts"
 
 /** The link on which a fault delays messages, as its two ends; undefined for other faults. */
 const delayedLink = ({ kind, target }: Fault): readonly [string, string] | undefined => {
@@ -47,12 +47,12 @@ const replacementsOf = (target: string, group: readonly Fault[], calmAt: number)
 }
 
 /** Replaces several delayed messages, stalls or latencies by one fault on a link. */
-export const mergeDelays = (reduction: Reduction): void => {
+export const mergeDelays = (state: ShrinkState): void => {
   const once = (): boolean => {
-    const input = reduction.smallest
+    const input = state.smallest
     return groupsOf(input.faults).some(([target, group]) =>
       replacementsOf(target, group, input.calmAt).some((merged) =>
-        reduction.tryCandidate({
+        state.tryCandidate({
           ...input,
           faults: input.faults.flatMap((fault) => {
             if (fault === group[0]) return merged
@@ -69,10 +69,10 @@ export const mergeDelays = (reduction: Reduction): void => {
  * Moves each `late` fault and each old duplicate to the millisecond in which its message is sent. Other passes change that time, and the fault would
  * still apply, but reports and fault budgets take its start as the start of the delay.
  */
-export const alignLateMessages = (reduction: Reduction): void => {
-  const input = reduction.smallest
+export const alignLateMessages = (state: ShrinkState): void => {
+  const input = state.smallest
   if (!input.faults.some(hasMessageDelay)) return
-  const { trace, keyOf } = reduction.replay()
+  const { trace, keyOf } = state.replay()
   const sentAt = new Map<string | undefined, number>()
   for (const { kind, at, n } of trace) if (kind === Kind.send && !sentAt.has(keyOf(n))) sentAt.set(keyOf(n), at)
   trace.release()
@@ -80,5 +80,5 @@ export const alignLateMessages = (reduction: Reduction): void => {
     const at = hasMessageDelay(fault) ? sentAt.get(parseMessageTarget(fault.target)?.key) : undefined
     return at === undefined || at <= fault.at ? fault : { ...fault, at: Math.floor((at - 1) / 1000) * 1000 }
   })
-  reduction.tryCandidate({ ...input, faults })
+  state.tryCandidate({ ...input, faults })
 }

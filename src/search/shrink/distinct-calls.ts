@@ -9,7 +9,7 @@ import type * as fc from "fast-check"
 import { type Input, type Operation, resolveSetup } from "#simulator/run"
 import { deepEqual } from "#simulator/util"
 import { removeUnneeded } from "./delta-debugging.ts"
-import type { Reduction } from "./shrink-state.ts"
+import type { ShrinkState } from "./shrink-state.ts"
 
 type Call = Operation["call"]
 
@@ -56,13 +56,13 @@ const withOneRoundNumber = (value: unknown, scale: number): readonly unknown[] =
 }
 
 /** Simple calls that differ from `call` in one field, and equal no call of the smallest input. They derive from the `originals`. */
-const alternativesTo = (reduction: Reduction, call: Call, originals: readonly Call[]): readonly Call[] => {
-  const { system, parameters } = resolveSetup(reduction.scenario, reduction.smallest)
+const alternativesTo = (state: ShrinkState, call: Call, originals: readonly Call[]): readonly Call[] => {
+  const { system, parameters } = resolveSetup(state.scenario, state.smallest)
   const arbitrary: fc.Arbitrary<unknown> = system.calls(parameters)
   const isAlternative = (other: unknown) =>
     withOneFieldOf(call, other).length === 1 &&
     arbitrary.canShrinkWithoutContext(other) &&
-    !reduction.smallest.operations.some((each) => deepEqual(each.call, other))
+    !state.smallest.operations.some((each) => deepEqual(each.call, other))
   const alternatives = originals
     .flatMap((original) => withOneFieldOf(call, original))
     .filter(isAlternative)
@@ -73,23 +73,23 @@ const alternativesTo = (reduction: Reduction, call: Call, originals: readonly Ca
 }
 
 /** Changes each call that equals an earlier one, if the violation and its reason remain. `original` is the input before shrinking. */
-export const distinguishCalls = (reduction: Reduction, original: Input): void => {
-  const before = reduction.smallest
+export const distinguishCalls = (state: ShrinkState, original: Input): void => {
+  const before = state.smallest
   if (before.operations.length > maxOperations) return
-  reduction.keepReason()
+  state.keepReason()
   for (const [nth, operation] of before.operations.entries()) {
-    const { operations } = reduction.smallest
+    const { operations } = state.smallest
     const twin = operations.slice(0, nth).find(({ call }) => deepEqual(call, operation.call))
     if (twin === undefined) continue
     const own = original.operations.filter(({ id }) => id === operation.id || id === twin.id)
     // Calls that a variation has added have no originals of their own.
     const originals = (own.length > 0 ? own : original.operations.slice(0, maxOperations)).map(({ call }) => call)
-    for (const call of alternativesTo(reduction, operation.call, originals)) {
-      const changed = { ...reduction.smallest, operations: operations.with(nth, { ...operation, call }) }
-      if (reduction.isStopped || reduction.restartFrom(changed)) break
+    for (const call of alternativesTo(state, operation.call, originals)) {
+      const changed = { ...state.smallest, operations: operations.with(nth, { ...operation, call }) }
+      if (state.isStopped || state.restartFrom(changed)) break
     }
   }
   // An operation or a fault may have been needed only because two values were equal.
-  if (reduction.smallest === before) return
-  for (const list of ["faults", "operations"] as const) removeUnneeded(reduction, list, "whatever it takes")
+  if (state.smallest === before) return
+  for (const list of ["faults", "operations"] as const) removeUnneeded(state, list, "whatever it takes")
 }

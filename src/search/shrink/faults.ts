@@ -8,7 +8,7 @@ import type { RunResult } from "#simulator/run"
 import { endOf, type Fault, type FaultKind, faultShape, groupsOf, linkEnds, linksOf, nodesOf } from "#simulator/world"
 import { removalCandidates, removeUnneeded } from "./delta-debugging.ts"
 import { affectedNodes, type ClusterShape, clusterOf, complexity, fullRate, isRate, simpleKinds } from "./measures.ts"
-import type { Reduction } from "./shrink-state.ts"
+import type { ShrinkState } from "./shrink-state.ts"
 
 /** A fault with the same id and timing, but another kind and target. */
 const withKind = ({ id, at, for: lasts }: Fault, kind: FaultKind, target: string): Fault => ({
@@ -47,12 +47,12 @@ const simplerThan = (fault: Fault, cluster: ClusterShape): readonly Fault[] => {
 const replaceAt = (faults: readonly Fault[], i: number, fault: Fault): readonly Fault[] => faults.with(i, fault)
 
 /** Replaces each fault by the simplest one that preserves the violation. */
-export const simplifyFaults = (reduction: Reduction): void => {
-  const cluster = clusterOf(reduction)
-  for (let i = 0; i < reduction.smallest.faults.length; i++) {
-    const fault = reduction.smallest.faults[i] as Fault
+export const simplifyFaults = (state: ShrinkState): void => {
+  const cluster = clusterOf(state)
+  for (let i = 0; i < state.smallest.faults.length; i++) {
+    const fault = state.smallest.faults[i] as Fault
     simplerThan(fault, cluster).some((simpler) =>
-      reduction.tryCandidate({ ...reduction.smallest, faults: replaceAt(reduction.smallest.faults, i, simpler) }),
+      state.tryCandidate({ ...state.smallest, faults: replaceAt(state.smallest.faults, i, simpler) }),
     )
   }
 }
@@ -61,20 +61,20 @@ export const simplifyFaults = (reduction: Reduction): void => {
 const listsOfTarget: Readonly<Record<string, readonly number[]>> = { groups: [0, 1], nodes: [0] }
 
 /** Removes nodes from each partition, and from each fault on a list of nodes. It removes halves first, so a large group needs few runs. */
-export const narrowGroups = (reduction: Reduction): void => {
-  const { nodes } = clusterOf(reduction)
-  for (const { id, kind } of reduction.smallest.faults) {
+export const narrowGroups = (state: ShrinkState): void => {
+  const { nodes } = clusterOf(state)
+  for (const { id, kind } of state.smallest.faults) {
     const { targetKind } = faultShape(kind)
     const sidesOf = ({ target }: Fault) =>
       targetKind === "nodes" ? [nodesOf(target, nodes)] : (groupsOf(target) ?? [])
-    const current = () => reduction.smallest.faults.find((each) => each.id === id) as Fault
+    const current = () => state.smallest.faults.find((each) => each.id === id) as Fault
     for (const side of listsOfTarget[targetKind] ?? []) {
       const tryWith = (members: readonly string[]): boolean => {
         const sides = sidesOf(current()).map((each, nth) => (nth === side ? members : each).join("+"))
-        const faults = reduction.smallest.faults.map((each) =>
+        const faults = state.smallest.faults.map((each) =>
           each.id === id ? { ...each, target: sides.join("|") } : each,
         )
-        return members.length > 0 && reduction.tryCandidate({ ...reduction.smallest, faults })
+        return members.length > 0 && state.tryCandidate({ ...state.smallest, faults })
       }
       const candidates = removalCandidates(() => sidesOf(current())[side] ?? [], false)
       for (let next = candidates.next(); next.done !== true; ) next = candidates.next(tryWith(next.value))
@@ -95,13 +95,13 @@ const outagesAround = ({ kind, target }: Fault, cluster: ClusterShape): readonly
 }
 
 /** Replaces the cuts of one node's links by its isolation, and the crashes or isolations in one region by an outage of that region. */
-export const mergeIntoOutages = (reduction: Reduction): void => {
-  const cluster = clusterOf(reduction)
+export const mergeIntoOutages = (state: ShrinkState): void => {
+  const cluster = clusterOf(state)
   const tryMerged = (outage: Pick<Fault, "kind" | "target">, group: readonly Fault[]): boolean => {
-    const input = reduction.smallest
+    const input = state.smallest
     const [first, second] = group
     if (first === undefined || second === undefined) return false
-    if (outage.kind !== "isolate" && !reduction.scenario.system.spansRegions) return false
+    if (outage.kind !== "isolate" && !state.scenario.system.spansRegions) return false
     const at = Math.min(...group.map((fault) => fault.at))
     const end = Math.max(...group.map((fault) => endOf(fault, input.calmAt)))
     const merged = { id: first.id, ...outage, at, for: end - at }
@@ -109,10 +109,10 @@ export const mergeIntoOutages = (reduction: Reduction): void => {
       if (fault === first) return merged
       return group.includes(fault) ? [] : fault
     })
-    return reduction.tryCandidate({ ...input, faults })
+    return state.tryCandidate({ ...input, faults })
   }
   const once = (): boolean => {
-    const { faults } = reduction.smallest
+    const { faults } = state.smallest
     const parts = faults.flatMap((fault) => outagesAround(fault, cluster).map((outage) => ({ fault, outage })))
     const groups = [...Map.groupBy(parts, ({ outage }) => `${outage.kind} ${outage.target}`).values()]
     const faultsOf = (group: typeof parts) => group.map(({ fault }) => fault)
@@ -122,30 +122,30 @@ export const mergeIntoOutages = (reduction: Reduction): void => {
 }
 
 /** Replaces two faults by one longer or moved fault. */
-export const mergeFaults = (reduction: Reduction): void => {
+export const mergeFaults = (state: ShrinkState): void => {
   const pairs = () => {
-    const { faults } = reduction.smallest
+    const { faults } = state.smallest
     return faults.flatMap((kept, i) => faults.flatMap((gone, j) => (i === j ? [] : [{ kept, gone, i, j }])))
   }
   const once = (): boolean =>
     pairs().some(({ kept, gone, i, j }) => {
       const { for: _, ...permanent } = kept
       const longer = { ...permanent, at: Math.min(kept.at, gone.at) }
-      const rest = (fault: Fault) => replaceAt(reduction.smallest.faults, i, fault).filter((_, at) => at !== j)
+      const rest = (fault: Fault) => replaceAt(state.smallest.faults, i, fault).filter((_, at) => at !== j)
       return [{ ...permanent }, longer, { ...kept, at: gone.at }].some((fault) =>
-        reduction.tryCandidate({ ...reduction.smallest, faults: rest(fault) }),
+        state.tryCandidate({ ...state.smallest, faults: rest(fault) }),
       )
     })
-  while (reduction.smallest.faults.length > 1 && once());
+  while (state.smallest.faults.length > 1 && once());
 }
 
 /** The limit on the nodes that are swapped. The violation may then come later, by up to `extraTime` microseconds. */
 const [maxSwapped, extraTime] = [4, 1_000_000]
 
 /** Removes the first fault, and swaps two nodes in the others. That fault often only decides which node leads. */
-export const removeAndSwapNodes = (reduction: Reduction): void => {
-  const input = reduction.smallest
-  const cluster = clusterOf(reduction)
+export const removeAndSwapNodes = (state: ShrinkState): void => {
+  const input = state.smallest
+  const cluster = clusterOf(state)
   const [, ...rest] = input.faults.toSorted((a, b) => a.at - b.at)
   const nodes = [...new Set(input.faults.flatMap((fault) => affectedNodes(fault, cluster)))].slice(0, maxSwapped)
   const end = input.calmAt === input.until && { calmAt: input.until + extraTime, until: input.until + extraTime }
@@ -156,7 +156,7 @@ export const removeAndSwapNodes = (reduction: Reduction): void => {
     }
     const swapIn = (target: string) => target.split(/(->|[|+#])/).map(swap)
     const faults = rest.map((fault) => ({ ...fault, target: swapIn(fault.target).join("") }))
-    return reduction.tryCandidate({ ...input, ...end, faults })
+    return state.tryCandidate({ ...input, ...end, faults })
   }
   nodes.some((a, nth) => nodes.slice(nth + 1).some((b) => trySwap(a, b)))
 }
@@ -209,24 +209,24 @@ const perMessageFaults = (fault: Fault, hits: readonly Hit[]): readonly Fault[] 
  * Replaces each probabilistic fault by faults on single messages, and removes the unneeded ones. One lost message
  * explains more than "30 % loss".
  */
-export const replaceRatesWithMessages = (reduction: Reduction): void => {
-  for (const fault of reduction.smallest.faults.filter(isRate)) {
-    const result = reduction.replay()
+export const replaceRatesWithMessages = (state: ShrinkState): void => {
+  for (const fault of state.smallest.faults.filter(isRate)) {
+    const result = state.replay()
     const hits = hitsOf(fault, result)
     result.trace.release()
     if (hits.length === 0 || hits.length > maxMessages) continue
-    const input = reduction.smallest
+    const input = state.smallest
     const faults = input.faults.flatMap((each) => (each.id === fault.id ? perMessageFaults(fault, hits) : [each]))
-    const taken = reduction.tryCandidate({ ...input, faults })
-    if (taken) removeUnneeded(reduction, "faults")
+    const taken = state.tryCandidate({ ...input, faults })
+    if (taken) removeUnneeded(state, "faults")
   }
 }
 
 /** Repeatedly shortens each probabilistic fault to the first or second half of its duration. */
-export const halveDurations = (reduction: Reduction): void => {
-  for (let i = 0; i < reduction.smallest.faults.length; i++) {
+export const halveDurations = (state: ShrinkState): void => {
+  for (let i = 0; i < state.smallest.faults.length; i++) {
     for (let shorter = true; shorter; ) {
-      const { faults, calmAt } = reduction.smallest
+      const { faults, calmAt } = state.smallest
       const fault = faults[i] as Fault
       const lasts = endOf(fault, calmAt) - fault.at
       if (!isRate(fault) || lasts < 2) break
@@ -234,7 +234,7 @@ export const halveDurations = (reduction: Reduction): void => {
       shorter = [
         { ...fault, for: half },
         { ...fault, at: fault.at + half, for: lasts - half },
-      ].some((each) => reduction.tryCandidate({ ...reduction.smallest, faults: faults.with(i, each) }))
+      ].some((each) => state.tryCandidate({ ...state.smallest, faults: faults.with(i, each) }))
     }
   }
 }

@@ -2,7 +2,7 @@
 import { type Input, resolveSetup, type Scenario } from "#simulator/run"
 import { type Fault, type FaultKind, faultShape, groupsOf, linkEnds, nodesOf } from "#simulator/world"
 
-/** What the measures need from a `Reduction`. */
+/** What the measures need from a `ShrinkState`. */
 export interface ShrinkContext {
   readonly scenario: Scenario
   readonly parameters: ReadonlySet<string>

@@ -18,7 +18,7 @@ import {
 import { removeOperationsInPlace, removeUnneeded } from "./delta-debugging.ts"
 import { affectedNodes, type ClusterShape, clusterOf } from "./measures.ts"
 import { linesOf } from "./order.ts"
-import type { Reduction } from "./shrink-state.ts"
+import type { ShrinkState } from "./shrink-state.ts"
 
 /** What all variations of one local minimum share. Times are in microseconds. */
 interface Neighbourhood {
@@ -101,7 +101,7 @@ const retargetFault: Change = (input, around) =>
     return { ...fault, target: parts.with(index, prng.pick(names)).join("") }
   })
 
-/** Gives one fault another kind. `Reduction` rejects the variation if the user has excluded that kind. */
+/** Gives one fault another kind. `ShrinkState` rejects the variation if the user has excluded that kind. */
 const changeFaultKind: Change = (input, around) =>
   withOneFault(input, around, (fault) => withKind(fault, around.prng.pick(replacementKinds), around))
 
@@ -183,18 +183,18 @@ const addCalls: Change = (input, { prng, minimum, cluster, earliest, span }) => 
 const changes: readonly Change[] = [omitFaults, makeFaultsMovable, makeSmallChanges, addCalls]
 
 /** Leaves time for a later violation. One in the recovery phase depends on when that phase starts, so the start stays. */
-const horizonOf = ({ smallest, violatedAt, isEventual }: Reduction, span: number): Partial<Input> => {
+const horizonOf = ({ smallest, violatedAt, isEventual }: ShrinkState, span: number): Partial<Input> => {
   if (isEventual || violatedAt >= smallest.calmAt) return {}
   const end = Math.ceil(1.5 * span) + 200_000
   return { calmAt: end, until: end }
 }
 
 /** Returns a function that draws a variation of an input, with fewer faults. */
-const variationsOf = (reduction: Reduction): ((input: Input) => Input) => {
-  const { smallest: minimum, violatedAt, earliest } = reduction
+const variationsOf = (state: ShrinkState): ((input: Input) => Input) => {
+  const { smallest: minimum, violatedAt, earliest } = state
   const span = Math.min(minimum.calmAt, violatedAt) + 1000
-  const around = { prng: new Prng(minimum.seed), minimum, cluster: clusterOf(reduction), earliest, span }
-  const horizon = horizonOf(reduction, span)
+  const around = { prng: new Prng(minimum.seed), minimum, cluster: clusterOf(state), earliest, span }
+  const horizon = horizonOf(state, span)
   return (input) => changes.reduce((varied, change) => change(varied, around), { ...input, ...horizon })
 }
 
@@ -206,17 +206,17 @@ export const hasFewerFaults = (input: Input, other: Input): boolean =>
   input.faults.length < other.faults.length && linesOf(input) <= linesOf(other)
 
 /** Searches for an input with fewer faults, and continues from the best one. It passes through larger inputs, so it is not a pass. */
-export const tryVariations = (reduction: Reduction): void => {
-  const variationOf = variationsOf(reduction)
-  let best = reduction.smallest
+export const tryVariations = (state: ShrinkState): void => {
+  const variationOf = variationsOf(state)
+  let best = state.smallest
   const maxCandidates = maxCandidatesFor(best)
   // A variation that is rejected without a run does not count as tried, so the draws are counted too.
-  const mayDraw = (drawn: number) => Math.max(drawn, reduction.tried) < maxCandidates && reduction.hasBudget
+  const mayDraw = (drawn: number) => Math.max(drawn, state.tried) < maxCandidates && state.hasBudget
   for (let drawn = 0; mayDraw(drawn) && best.faults.length > 1; drawn++) {
-    if (!reduction.restartFrom(variationOf(best))) continue
-    removeUnneeded(reduction, "faults")
-    removeOperationsInPlace(reduction)
-    if (hasFewerFaults(reduction.smallest, best)) best = reduction.smallest
+    if (!state.restartFrom(variationOf(best))) continue
+    removeUnneeded(state, "faults")
+    removeOperationsInPlace(state)
+    if (hasFewerFaults(state.smallest, best)) best = state.smallest
   }
-  if (reduction.smallest !== best) reduction.restartFrom(best)
+  if (state.smallest !== best) state.restartFrom(best)
 }

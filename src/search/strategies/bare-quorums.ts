@@ -10,10 +10,10 @@
 import { type Entry, Kind, type Prng } from "#simulator/kernel"
 import type { Operation, Run } from "#simulator/run"
 import { type Fault, MessageKind, type OutgoingMessage } from "#simulator/world"
+import { type CallScheduler, callSchedulerOf } from "./call-scheduler.ts"
 import { canRestart, restartOf, rolesOf } from "./correlated.ts"
 import { eventClassifier, rarityOf } from "./event-triggers.ts"
-import type { Nemesis } from "./nemesis.ts"
-import { type CallScheduler, callSchedulerOf } from "./nemesis-calls.ts"
+import type { RunningStrategy } from "./running-strategy.ts"
 
 /** Each run draws its own settings, so that some runs suit each protocol. The order of the fields is the order of the draws. */
 const drawSettings = (prng: Prng, calmAt: number) => ({
@@ -64,8 +64,8 @@ const restartWeightOf = (entry: Entry, weight: number): number => {
   return entry.kind === Kind.send || entry.kind === Kind.sync ? weight / 10 : 0
 }
 
-/** The members of `Nemesis` are arrow functions, because `runWithNemesis` calls them without their object. */
-class BareQuorums implements Nemesis {
+/** The members of `RunningStrategy` are arrow functions, because `runWithStrategy` calls them without their object. */
+class BareQuorums implements RunningStrategy {
   readonly #run: Run
   readonly #prng: Prng
   readonly #roles: readonly (readonly string[])[]
@@ -194,7 +194,7 @@ class BareQuorums implements Nemesis {
 
   // Step 3: deliver a chosen request to a majority, one node at a time, and to the others much later or never.
 
-  readonly onSend: NonNullable<Nemesis["onSend"]> = (send) => {
+  readonly onSend: NonNullable<RunningStrategy["onSend"]> = (send) => {
     const sending = this.#sending
     if (sending === undefined) return undefined
     const { from, to, key } = send
@@ -233,5 +233,5 @@ class BareQuorums implements Nemesis {
   }
 }
 
-export const bareQuorums = (run: Run, prng: Prng, calls: readonly Operation[]): Nemesis =>
+export const bareQuorums = (run: Run, prng: Prng, calls: readonly Operation[]): RunningStrategy =>
   new BareQuorums(run, prng, calls)

@@ -7,13 +7,13 @@ import { Kind, type Prng } from "#simulator/kernel"
 import type { TcpSegment } from "#simulator/kit"
 import type { Run } from "#simulator/run"
 import type { Fault } from "#simulator/world"
-import type { Nemesis } from "./nemesis.ts"
+import type { RunningStrategy } from "./running-strategy.ts"
 
 /** The number of segments after a reset that are likely to belong to the reconnection, where a second reset finds further bugs. */
 const recoverySegments = 12
 
 /** Resets a connection right after it has sent or received data, or delays the data for longer than typical timeouts. */
-export const connectionFaults = (run: Run, prng: Prng): Nemesis => {
+export const connectionFaults = (run: Run, prng: Prng): RunningStrategy => {
   const { calmAt } = run.input
   const faultsPerRun = prng.pick([2, 4, 8])
   const lateShare = prng.pick([0, 0.5, 1])

@@ -1,15 +1,15 @@
 /**
  * Calls at a program's own deadlines: when a key expires, an idle connection closes, or any other timer fires. Most deadlines are longer
- * than a random run, and a race with one has a window of about 1 ms. Idle time is nearly free, so this nemesis waits for them.
+ * than a random run, and a race with one has a window of about 1 ms. Idle time is nearly free, so this strategy waits for them.
  */
 
 import { Kind, type Prng } from "#simulator/kernel"
 import type { TcpSegment } from "#simulator/kit"
 import { calmAfter, type Input, jitterFactor, type Operation, type Run, type SetDeadline } from "#simulator/run"
-import type { Nemesis } from "./nemesis.ts"
 import { delayed } from "./open-transactions.ts"
+import type { RunningStrategy } from "./running-strategy.ts"
 
-/** The time in which deadlines can be reached, in microseconds. The nemesis starts the recovery phase as soon as it has finished. */
+/** The time in which deadlines can be reached, in microseconds. The strategy starts the recovery phase as soon as it has finished. */
 const horizon = 12 * 3_600_000_000
 /** The pause between two calls, and the longest wait for a call that may be stuck, in microseconds. */
 const [gap, maxCallWait] = [1000, 2_000_000]
@@ -25,7 +25,7 @@ export const withTimeForDeadlines = (input: Input): Input => ({
 })
 
 /** Makes a few calls, and then places more just before, across or just after a deadline that is pending. It repeats that for others. */
-export const deadlines = (run: Run, prng: Prng, calls: readonly Operation[]): Nemesis => {
+export const deadlines = (run: Run, prng: Prng, calls: readonly Operation[]): RunningStrategy => {
   const { simulation, transport } = run.world
   const { calmAt } = run.input
   const clients = run.setup.clients.map(({ id }) => id)

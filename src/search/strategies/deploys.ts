@@ -4,10 +4,10 @@ import { Kind, type Prng } from "#simulator/kernel"
 import type { TcpSegment } from "#simulator/kit"
 import type { Run } from "#simulator/run"
 import { rolesOf } from "./correlated.ts"
-import type { Nemesis } from "./nemesis.ts"
+import type { RunningStrategy } from "./running-strategy.ts"
 
 /** Restarts the nodes of a role one at a time, starting with a node that has just received data. */
-export const deploys = (run: Run, prng: Prng): Nemesis => {
+export const deploys = (run: Run, prng: Prng): RunningStrategy => {
   const { calmAt } = run.input
   const step = Math.ceil((calmAt - run.now) / 4)
   // Real servers are not deployed with the application.

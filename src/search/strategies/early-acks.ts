@@ -6,13 +6,13 @@
 import { Kind, type Prng } from "#simulator/kernel"
 import type { Run } from "#simulator/run"
 import { longAbsence, participantsOf, removeAndRestartOthers } from "./correlated.ts"
-import type { Nemesis } from "./nemesis.ts"
+import type { RunningStrategy } from "./running-strategy.ts"
 
 /** After this many responses that had too few unsynced nodes, one fewer is enough. */
 const maxSkips = 4
 
 /** Waits for a response while many nodes have unsynced writes, because an early acknowledgement looks like that. */
-export const earlyAcks = (run: Run, prng: Prng): Nemesis => {
+export const earlyAcks = (run: Run, prng: Prng): RunningStrategy => {
   const participants = participantsOf(run.nodeInfos, run.input)
   /** For each node or client, the index of its latest entry of each of these kinds. */
   const calls = new Map<number, number>()

@@ -11,7 +11,7 @@ import { isUnevenRead } from "#simulator/kit"
 import type { Run } from "#simulator/run"
 import { type Fault, MessageKind } from "#simulator/world"
 import { drawPowerLoss, participantsOf } from "./correlated.ts"
-import { heal, type Nemesis } from "./nemesis.ts"
+import { heal, type RunningStrategy } from "./running-strategy.ts"
 import { typeNameOf } from "./trace-analysis.ts"
 
 /** The boolean fields of a response, which usually say whether the request was accepted. */
@@ -117,8 +117,8 @@ const messageDelayer = (run: Run, prng: Prng, lateShare: number) => {
 /** How many restarts and outages each type of event has triggered in a run. */
 export type EventCoverage = Map<string, number>
 
-/** The nemesis. It fills in `coverage` while the run proceeds. */
-export const eventTriggers = (run: Run, prng: Prng, coverage: EventCoverage): Nemesis => {
+/** The strategy. It fills in `coverage` while the run proceeds. */
+export const eventTriggers = (run: Run, prng: Prng, coverage: EventCoverage): RunningStrategy => {
   const { calmAt } = run.input
   const { nodes } = participantsOf(run.nodeInfos, run.input)
   // The shares of the event types that are late, that restart their node, and that move the outage.

@@ -7,28 +7,28 @@ import type { Prng } from "#simulator/kernel"
 import type { Run } from "#simulator/run"
 import type { Fault } from "#simulator/world"
 import { restartOf } from "./correlated.ts"
-import type { Nemesis } from "./nemesis.ts"
+import type { RunningStrategy } from "./running-strategy.ts"
 
 /** The share of the runs that have such restarts. The others keep the progress that a restart would undo. */
 const runShare = 0.5
 /** The probability that a delay leads to a restart, in such a run. */
 const restartChance = 0.3
 
-/** Adds such restarts to a nemesis that delays messages. Each comes in the second half of a delay. */
-export const withLateRestarts = (run: Run, prng: Prng, nemesis: Omit<Nemesis, "wakesAt">): Nemesis => {
-  if (!prng.chance(runShare)) return nemesis
+/** Adds such restarts to a strategy that delays messages. Each comes in the second half of a delay. */
+export const withLateRestarts = (run: Run, prng: Prng, inner: Omit<RunningStrategy, "wakesAt">): RunningStrategy => {
+  if (!prng.chance(runShare)) return inner
   /** For each server, when the last message for which it restarts arrives, in microseconds. Another restart would lose that message. */
   const arrivals = new Map(run.setup.nodes.map(({ id }) => [id, 0]))
   const restarts: Pick<Fault, "target" | "at">[] = []
   let isTriggered = false
   return {
-    ...nemesis,
+    ...inner,
     isTrigger: (entry) => {
-      if (nemesis.isTrigger?.(entry)) isTriggered = true
+      if (inner.isTrigger?.(entry)) isTriggered = true
       return isTriggered || restarts.length > 0
     },
     onSend: (message) => {
-      const fault = nemesis.onSend?.(message)
+      const fault = inner.onSend?.(message)
       const delay = (fault?.kind === "clog" ? fault.for : fault?.value) ?? 0
       const { to: target } = message
       if (delay > 0 && run.now > (arrivals.get(target) ?? run.now) && prng.chance(restartChance)) {
@@ -38,7 +38,7 @@ export const withLateRestarts = (run: Run, prng: Prng, nemesis: Omit<Nemesis, "w
       return fault
     },
     nextFaults: (id) => {
-      const others = isTriggered ? (nemesis.nextFaults?.(id) ?? []) : []
+      const others = isTriggered ? (inner.nextFaults?.(id) ?? []) : []
       isTriggered = false
       const own = restarts.splice(0).filter(({ at }) => at > run.now)
       return [...others, ...own.map((each, nth) => restartOf({ ...each, id: `${id}l${nth}` }, 0, prng))]

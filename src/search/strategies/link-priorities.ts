@@ -6,7 +6,7 @@
 
 import type { Prng } from "#simulator/kernel"
 import type { Run } from "#simulator/run"
-import type { Nemesis } from "./nemesis.ts"
+import type { RunningStrategy } from "./running-strategy.ts"
 
 /** The share of the links that have a low priority at any time. */
 const lowShare = 0.3
@@ -14,7 +14,7 @@ const changePointCounts = [2, 4, 8]
 /** Stalled links resume up to this many microseconds after a change point, so that they resume in a random order. */
 const maxResumeDelay = 50_000
 
-export const linkPriorities = (run: Run, prng: Prng): Nemesis => {
+export const linkPriorities = (run: Run, prng: Prng): RunningStrategy => {
   const { calmAt } = run.input
   const changes = Array.from({ length: prng.pick(changePointCounts) }, () => prng.below(calmAt)).sort((a, b) => a - b)
   /** Until when each link keeps its priority. It is drawn at the link's first message, so idle links get no faults. */

@@ -6,10 +6,10 @@
 import type { Prng } from "#simulator/kernel"
 import type { Run } from "#simulator/run"
 import { eventClassifier, rarityOf } from "./event-triggers.ts"
-import type { Nemesis } from "./nemesis.ts"
+import type { RunningStrategy } from "./running-strategy.ts"
 
 /** Duplicates about equally many messages of each type. Every copy arrives before the recovery phase. */
-export const oldDuplicates = (run: Run, prng: Prng): Omit<Nemesis, "wakesAt"> => {
+export const oldDuplicates = (run: Run, prng: Prng): Omit<RunningStrategy, "wakesAt"> => {
   const { calmAt } = run.input
   const copiesPerType = prng.pick([1, 3, 9])
   const shortestDelay = calmAt / prng.pick([500, 50, 5])

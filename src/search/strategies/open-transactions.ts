@@ -1,13 +1,13 @@
 /**
  * Faults that aim between the statements of SQL transactions, and between Redis commands. Such a window is open for a few milliseconds,
- * so a fault at a random time almost never falls inside one. These nemeses therefore follow the requests on each connection.
+ * so a fault at a random time almost never falls inside one. These strategies therefore follow the requests on each connection.
  */
 
 import { type Entry, Kind, type Prng } from "#simulator/kernel"
 import type { TcpSegment } from "#simulator/kit"
 import { type Run, targetsOf } from "#simulator/run"
 import type { Fault, OutgoingMessage } from "#simulator/world"
-import type { Nemesis } from "./nemesis.ts"
+import type { RunningStrategy } from "./running-strategy.ts"
 import { isTcpResponse } from "./trace-analysis.ts"
 
 const begins = /(?:^|; )(?:begin|start transaction)\b/i
@@ -110,7 +110,7 @@ const actions = ["delay", "delay", "delay", "pause", "pause", "reset", "crash cl
  * Holds a transaction open, pauses or crashes its client, or loses the response to its COMMIT. With the protocol of Redis, it does the
  * same around single commands, and also evicts keys there.
  */
-export const openTransactions = (run: Run, prng: Prng, protocol?: "redis"): Nemesis => {
+export const openTransactions = (run: Run, prng: Prng, protocol?: "redis"): RunningStrategy => {
   const { calmAt } = run.input
   const [follow, isDrawn] = [followStatements(run), drawPerKind(run, prng)]
   // Each run uses a few kinds of faults, at one scale of time.
@@ -153,7 +153,7 @@ export const openTransactions = (run: Run, prng: Prng, protocol?: "redis"): Neme
  * Delays a write and pauses its sender, long enough for a lease to expire and another node to take over. In 2 of 3 cases, the other
  * nodes' transactions stay open until the write has arrived, because a check of a fencing token may miss an uncommitted takeover.
  */
-export const staleWrites = (run: Run, prng: Prng): Nemesis => {
+export const staleWrites = (run: Run, prng: Prng): RunningStrategy => {
   const { calmAt } = run.input
   const [follow, isDrawn] = [followStatements(run), drawPerKind(run, prng)]
   /** The time that the server gets to execute the late write before the delayed COMMITs arrive. */
@@ -185,7 +185,7 @@ export const staleWrites = (run: Run, prng: Prng): Nemesis => {
 }
 
 /** Delays a commit on its way to a replica, and promotes that replica before the commit arrives. */
-export const promotions = (run: Run, prng: Prng): Nemesis => {
+export const promotions = (run: Run, prng: Prng): RunningStrategy => {
   const [follow, isDrawn] = [followStatements(run), drawPerKind(run, prng)]
   /** The replicas that have not been chosen yet. */
   const candidates = new Set(targetsOf(run.scenario, run.input).promotable)

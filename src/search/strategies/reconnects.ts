@@ -6,11 +6,11 @@
 import { Kind, type Prng } from "#simulator/kernel"
 import type { TcpSegment } from "#simulator/kit"
 import type { Run } from "#simulator/run"
-import type { Nemesis } from "./nemesis.ts"
+import type { RunningStrategy } from "./running-strategy.ts"
 import { isTcpResponse } from "./trace-analysis.ts"
 
 /** Picks one client and its server, and resets each of their next connections after it has been in use. Half stay open on the server. */
-export const reconnects = (run: Run, prng: Prng): Nemesis => {
+export const reconnects = (run: Run, prng: Prng): RunningStrategy => {
   let resets = prng.pick([2, 2, 3])
   /** The longest life of a connection, in microseconds. It leaves time for all resets, and for the client's backoff. */
   const maxLife = Math.max(4, Math.floor((run.input.calmAt - run.now) / (resets + 2)))

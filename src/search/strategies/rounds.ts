@@ -10,10 +10,10 @@
 import { type Entry, hashPair, hashText, Kind, type Prng, uniformBelow } from "#simulator/kernel"
 import type { Operation, Run } from "#simulator/run"
 import type { Fault } from "#simulator/world"
+import { callSchedulerOf } from "./call-scheduler.ts"
 import { canRestart, participantsOf, restartOf } from "./correlated.ts"
 import { eventClassifier, rarityOf } from "./event-triggers.ts"
-import { heal, type Nemesis } from "./nemesis.ts"
-import { callSchedulerOf } from "./nemesis-calls.ts"
+import { heal, type RunningStrategy } from "./running-strategy.ts"
 
 /** The share of the event types that can end a round. */
 const endingShare = 0.4
@@ -52,7 +52,7 @@ interface Rule {
   count: number
 }
 
-export const rounds = (run: Run, prng: Prng, calls: readonly Operation[]): Nemesis => {
+export const rounds = (run: Run, prng: Prng, calls: readonly Operation[]): RunningStrategy => {
   const { calmAt } = run.input
   const { nodes, clients } = participantsOf(run.nodeInfos, run.input)
   const eventsPerType = prng.pick([0.4, 0.4, 1.2])

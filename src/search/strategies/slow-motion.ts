@@ -1,6 +1,6 @@
 /**
  * The usual strategies at the speed of a slow system. Its failure detector or its gossip acts at most once within the usual 4 s, so no other
- * run has calls and faults between several of its rounds. Every nemesis derives its times from `calmAt`, so it slows down with its input.
+ * run has calls and faults between several of its rounds. Every running strategy derives its times from `calmAt`, so it slows down with its input.
  */
 
 import type { Prng } from "#simulator/kernel"

@@ -7,13 +7,13 @@ import { Kind, type Prng } from "#simulator/kernel"
 import type { Run } from "#simulator/run"
 import { MessageKind } from "#simulator/world"
 import { participantsOf } from "./correlated.ts"
-import { heal, type Nemesis } from "./nemesis.ts"
+import { heal, type RunningStrategy } from "./running-strategy.ts"
 
 /**
  * Keeps one node at a time partitioned from the others. When a message arrives after several later ones on its link, its sender
  * becomes that node. The input must have faults that reorder messages.
  */
-export const staleMessages = (run: Run, prng: Prng): Nemesis => {
+export const staleMessages = (run: Run, prng: Prng): RunningStrategy => {
   const { nodes } = participantsOf(run.nodeInfos, run.input)
   const minOvertakers = prng.pick([2, 4, 6])
   /** The numbers of the latest messages that arrived on each link. */

@@ -6,7 +6,7 @@
 import { Kind, type Prng } from "#simulator/kernel"
 import type { TcpSegment } from "#simulator/kit"
 import { calmAfter, type Input, type Operation, type Run } from "#simulator/run"
-import { heal, type Nemesis } from "./nemesis.ts"
+import { heal, type RunningStrategy } from "./running-strategy.ts"
 import { isTcpResponse } from "./trace-analysis.ts"
 
 /** A caller that ends its call sooner than this after a response was held was not waiting for that response, in microseconds. */
@@ -16,12 +16,12 @@ const [followUps, maxGap] = [4, 200_000]
 /** How much longer some runs can hold a response, which outlasts the usual timeouts of up to 30 s. */
 const extraMicros = 32_000_000
 
-/** Gives 1 in 3 inputs more time for faults. The nemesis ends that time early if it does not need it. */
+/** Gives 1 in 3 inputs more time for faults. The strategy ends that time early if it does not need it. */
 export const withTimeToWait = (input: Input, prng: Prng): Input =>
   prng.chance(1 / 3) ? { ...input, calmAt: input.calmAt + extraMicros, until: input.until + extraMicros } : input
 
 /** Makes one call at a time. It holds a response until a call ends or its receiver closes a connection, and then makes more calls. */
-export const timeouts = (run: Run, prng: Prng, calls: readonly Operation[]): Nemesis => {
+export const timeouts = (run: Run, prng: Prng, calls: readonly Operation[]): RunningStrategy => {
   const { calmAt } = run.input
   const pending = [...calls]
   const [chance, gap] = [prng.pick([0.1, 0.25, 0.5]), prng.logUniform(maxGap / 4, maxGap)]

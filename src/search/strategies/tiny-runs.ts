@@ -10,7 +10,7 @@ import { Kind, type Prng } from "#simulator/kernel"
 import { type Input, type Run, type Scenario, targetsOf } from "#simulator/run"
 import type { Fault } from "#simulator/world"
 import { restartOf, rolesOf } from "./correlated.ts"
-import { mayInject, type Nemesis } from "./nemesis.ts"
+import { mayInject, type RunningStrategy } from "./running-strategy.ts"
 import { typeNameOf } from "./trace-analysis.ts"
 
 /** A few of the calls of `pool`, from different clients at about the same time. The phase with faults is half as long. */
@@ -35,7 +35,7 @@ const lateShare = 1 / 3
 const maxFaults = 24
 
 /** `broadcasts` collects the types of messages that a node has sent several times in one step. Pass the same set to the next run. */
-export const partialBroadcasts = (run: Run, prng: Prng, broadcasts: Set<string>): Nemesis => {
+export const partialBroadcasts = (run: Run, prng: Prng, broadcasts: Set<string>): RunningStrategy => {
   const { calmAt } = run.input
   const roles = rolesOf(run.setup.nodes)
   const longest = calmAt / prng.pick([8, 8, 8, 3])

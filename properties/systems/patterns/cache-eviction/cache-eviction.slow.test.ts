@@ -1,7 +1,7 @@
 /** The slow counterpart of cache-eviction.test.ts. */
 import * as Result from "effect/Result"
 import { describe, expect, it } from "vitest"
-import { sweep } from "#search"
+import { checkRange } from "#search"
 import { type Input, withParameters } from "#simulator/run"
 import { figure, playing, violated, withoutStacks } from "../../play.ts"
 
@@ -27,7 +27,7 @@ describe("the hit rate", () => {
 
 describe("a small cache, whose hits vary by more than 10 % between calls", () => {
   const small = Result.getOrThrow(withParameters(named("storm"), { room: 100, keys: 500 }))
-  const firstViolation = (evict: string) => sweep(small, { seed: 1, design: { evict } }, 0, 100).findings[0]
+  const firstViolation = (evict: string) => checkRange(small, { seed: 1, design: { evict } }, 0, 100).findings[0]
 
   it.for(["tinylfu", "lfu"])("keeps its popular keys with %s", (evict) => {
     expect(firstViolation(evict)).toBeUndefined()

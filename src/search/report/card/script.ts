@@ -51,7 +51,7 @@ export const isScript = (scenario: Scenario, input: Input): boolean =>
   followsScript(scenario, input) &&
   isSame({ ...input, design: {}, size: {}, node: 0 }, { ...scenario.script(input.seed), design: {}, size: {}, node: 0 })
 
-/** Whether an input has the script's operations and scheduling strategy, under any design and faults. */
+/** Whether an input has the script's operations and scheduling policy, under any design and faults. */
 export const hasScriptedWorkload = (scenario: Scenario, { seed, strategy, operations }: Input): boolean => {
   const script = scenario.script(seed)
   return strategy === script.strategy && isSame(operations, script.operations)

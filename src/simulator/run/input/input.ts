@@ -1,7 +1,7 @@
 /** The input of a run: plain data that fully determines the trace, given the same versions of Snowglobe and Effect. */
 import * as Schema from "effect/Schema"
 import { getCurrentVersion } from "effect/Version"
-import { schedulingStrategies } from "#simulator/kernel"
+import { schedulingPolicies } from "#simulator/kernel"
 import { Fault, Id, Micros } from "#simulator/world"
 
 /** The input format that this version reads and writes. */
@@ -65,7 +65,8 @@ export const Input = Schema.Struct({
   design: Schema.Record(Schema.String, Schema.String),
   /** Overrides of the scenario's parameters. */
   size: Schema.Record(Schema.String, Schema.Int),
-  strategy: Schema.Literals(schedulingStrategies),
+  // The scheduling policy. It has nothing to do with the strategies of a search.
+  strategy: Schema.Literals(schedulingPolicies),
   /** The calls of the clients, each as `{ id, client, at, call }`. */
   operations: Schema.Array(Operation),
   /** Each is a `Fault`. */

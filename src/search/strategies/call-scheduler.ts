@@ -1,4 +1,4 @@
-/** Client calls that a nemesis starts during a run. Each becomes an ordinary operation in the input. */
+/** Client calls that a strategy starts during a run. Each becomes an ordinary operation in the input. */
 
 import type { Prng } from "#simulator/kernel"
 import type { Operation, Run } from "#simulator/run"

@@ -1,6 +1,6 @@
 /**
- * Runs an input while a nemesis watches the trace and injects faults. (The name is Jepsen's.) Each decision becomes an ordinary
- * fault in the input, so replaying and shrinking need no nemesis.
+ * Runs an input while a strategy watches the trace and injects faults. Each decision becomes an ordinary
+ * fault in the input, so replaying and shrinking need no strategy.
  */
 
 import { type Entry, hashPair, type TraceRetention, uniformBelow } from "#simulator/kernel"
@@ -18,8 +18,8 @@ import {
 } from "#simulator/run"
 import { endOf, explicitEndOf, type Fault, faultShape, type OutgoingMessage } from "#simulator/world"
 
-/** A strategy that chooses faults during a run. */
-export interface Nemesis {
+/** A strategy at work in one run, where it chooses faults as the run proceeds. Jepsen calls this a nemesis. */
+export interface RunningStrategy {
   /** Sees each entry, and returns whether to call `nextFaults` once the current event has ended. */
   readonly isTrigger?: (entry: Entry) => boolean
   /** The faults to inject, with ids derived from `id`. They must begin after the current time. */
@@ -40,7 +40,7 @@ const sometimesKill = ({ scenario, input }: Run, fault: Fault): Fault => {
   return { id, kind: "kill", target, at, for: endOf(fault, input.calmAt) - at || 1 }
 }
 
-/** A nemesis's fault within the scenario's limits. Returns undefined if it is excluded, or if too little time is left for it. */
+/** A strategy's fault within the scenario's limits. Returns undefined if it is excluded, or if too little time is left for it. */
 const limited = (run: Run, fault: Fault): Fault | undefined => {
   const [{ faultLimits = noLimits }, { calmAt }] = [run.scenario, run.input]
   const allowed = limitFault(faultLimits, sometimesKill(run, fault), calmAt)
@@ -67,21 +67,21 @@ export const heal = (run: Run, id: string): void => {
 }
 
 /**
- * Runs an input up to the recovery phase under a nemesis. Its faults obey the same budget and limits as random ones.
+ * Runs an input up to the recovery phase under a strategy. Its faults obey the same budget and limits as random ones.
  *
  * @returns The unfinished run, whose input includes the injected faults.
  */
-export const runWithNemesis = (
+export const runWithStrategy = (
   scenario: Scenario,
   input: Input,
-  nemesisOf: (run: Run) => Nemesis,
+  start: (run: Run) => RunningStrategy,
   mode: StormMode = "any-outage",
   keep: TraceRetention = "nothing",
 ): Run => {
   const run = new Run(scenario, input, { keep, digest: false, metrics: false, toleratedOnly: true })
-  const { isTrigger, nextFaults, wakesAt, onSend } = nemesisOf(run)
+  const { isTrigger, nextFaults, wakesAt, onSend } = start(run)
   const hasRoom = () => run.input.faults.length < (scenario.storm ?? defaultStormOptions).faults
-  // A nemesis that has used up its faults may still have calls to start.
+  // A strategy that has used up its faults may still have calls to start.
   const isActive = () => run.now < run.input.calmAt && (hasRoom() || input.operations.length === 0)
   let isDue = false
   run.breakpoint = (entry) => {
