@@ -76,7 +76,7 @@ const extreme = (scenario: Scenario): fc.Arbitrary<string> =>
   fc
     .record({
       input: storm(scenario, { ...defaultStormOptions, operations: 30 }),
-      story: fc.constantFrom("none", "scripted", "held open"),
+      script: fc.constantFrom("none", "scripted", "held open"),
       size: sizes(scenario),
       design: designs(scenario),
       strategy: fc.constantFrom("fifo", "yield/2"),
@@ -88,7 +88,7 @@ const extreme = (scenario: Scenario): fc.Arbitrary<string> =>
       calls: fc.option(fc.array(fc.nat({ max: 2 * numbers.length }), { minLength: 1, maxLength: 5 })),
       values: fc.option(fc.array(fc.nat({ max: 2 * numbers.length }), { minLength: 1, maxLength: 5 })),
     })
-    .map(({ input: drawn, story: script, times, atOnce, forever, calls, values, ...rest }) => {
+    .map(({ input: drawn, script, times, atOnce, forever, calls, values, ...rest }) => {
       if (script === "held open") {
         const { operations } = scenario.script(drawn.seed, longScriptMicros)
         return encodeTruncated(

@@ -20,9 +20,9 @@ const firstOf = (line: string) => Result.getOrThrow(parse(line))[0]
 
 /** The screen before each press of space, until the talk ends. */
 const screensOf = async (lines: readonly string[], columns = 80, rows = 24) => {
-  const beats = Result.getOrThrow(parse(...lines))
-  await whenLoaded(beats)
-  const presenter = new Presenter({ beats, scenarios, runner: new LessonRunner(scenarios), begins: () => {} })
+  const slides = Result.getOrThrow(parse(...lines))
+  await whenLoaded(slides)
+  const presenter = new Presenter({ slides, scenarios, runner: new LessonRunner(scenarios), begins: () => {} })
   presenter.resize(columns, rows)
   const screens: string[] = []
   do {

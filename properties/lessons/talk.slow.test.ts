@@ -11,7 +11,7 @@ import { talkFrameOf } from "../tools/headless.ts"
 const parse = (text: string) => Result.getOrThrow(parseTalk(text, lessons, scenarios))
 
 const present = (...lines: readonly string[]): Presenter =>
-  new Presenter({ beats: parse(lines.join("\n")), scenarios, runner: new LessonRunner(scenarios), begins: () => {} })
+  new Presenter({ slides: parse(lines.join("\n")), scenarios, runner: new LessonRunner(scenarios), begins: () => {} })
 
 const screenOf = (presenter: Presenter, columns = 80, rows = 24): string =>
   talkFrameOf(presenter, columns, rows).toString()
@@ -66,7 +66,9 @@ describe.each([
 })
 
 it("the built-in talk starts on the cluster and its invariant, has a section on each of 5 systems and a slow region, and ends with a search", () => {
-  const outline = parse(tenMinutes).map((beat) => (beat._tag === "step" ? folderOf(beat.lesson.scenario) : beat._tag))
+  const outline = parse(tenMinutes).map((slide) =>
+    slide._tag === "step" ? folderOf(slide.lesson.scenario) : slide._tag,
+  )
   expect(outline.filter((each) => each !== "code").filter((each, nth, all) => each !== all[nth - 1])).toEqual([
     "title",
     ...["run", "run", "replication", "ring", "queue", "projection", "geodns", "run", "search"].flatMap((system) => [
@@ -131,8 +133,8 @@ it("space alone plays the cluster to its card, and the search to a shrunk counte
 })
 
 it("a rehearsal gives no time to a slide that is paused from its first frame", () => {
-  const beats = parse("async-replication predict\nduplicate-delivery summary\nasync-replication watch")
-  const options = { beats, scenarios, runner: new LessonRunner(scenarios), begins: () => {} }
+  const slides = parse("async-replication predict\nduplicate-delivery summary\nasync-replication watch")
+  const options = { slides, scenarios, runner: new LessonRunner(scenarios), begins: () => {} }
   const [predict, summary, watch] = Array.from(rehearseTalk(options), ({ millis }) => millis)
   expect([predict, summary]).toEqual([0, 0])
   expect(watch).toBeGreaterThan(3000)

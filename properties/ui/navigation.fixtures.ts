@@ -16,7 +16,7 @@ export const navigatorOptions = (first: NavigatorOptions["first"]): NavigatorOpt
     notesOf: (lesson) => progress.get(lesson) ?? noProgress,
     keep: (lesson, notes) => void progress.set(lesson, notes),
     share: () => "",
-    talk: () => ({ beats: Result.getOrThrow(parseTalk(tenMinutes, lessons, scenarios)), begins: () => {} }),
+    talk: () => ({ slides: Result.getOrThrow(parseTalk(tenMinutes, lessons, scenarios)), begins: () => {} }),
     search: () => () => {},
     terminal: { now: () => 0, wake: () => {} },
   }

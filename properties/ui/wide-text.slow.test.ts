@@ -57,8 +57,8 @@ it("a card wraps a sentence without spaces", () => {
 
 it("a slide centres and wraps them", () => {
   const screenOf = (talk: string) => {
-    const beats = Result.getOrThrow(parseTalk(talk, [], []))
-    const presenter = new Presenter({ beats, scenarios: [], runner: new LessonRunner([]), begins: () => {} })
+    const slides = Result.getOrThrow(parseTalk(talk, [], []))
+    const presenter = new Presenter({ slides, scenarios: [], runner: new LessonRunner([]), begins: () => {} })
     presenter.resize(80, 24)
     return talkFrameOf(presenter, 80, 24).toString()
   }

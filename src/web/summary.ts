@@ -12,12 +12,12 @@ import {
   whyUnsavable,
   withLoadFlags,
 } from "#simulator/run"
-import type { Film } from "#ui/film"
+import type { PageRun } from "#ui/page-run"
 import type { Headline } from "./diagrams/card.ts"
 import type { SiteLinks } from "./page/layout.ts"
 
 /** The verdict as a paragraph, or undefined while the run has no verdict yet. */
-export const formatVerdict = ({ violation, result }: Pick<Film, "violation" | "result">): string | undefined => {
+export const formatVerdict = ({ violation, result }: Pick<PageRun, "violation" | "result">): string | undefined => {
   if (violation !== undefined) {
     const note = violation.untolerated === undefined ? "" : ` The invariant is ${violation.untolerated}.`
     return `Violated: ${violation.because}.${note}`
@@ -26,13 +26,13 @@ export const formatVerdict = ({ violation, result }: Pick<Film, "violation" | "r
 }
 
 /** The next step after a fix has passed, as a paragraph. It is empty for any other run. */
-export const formatSearchAdvice = ({ result }: Pick<Film, "result">, load: readonly string[]): string =>
+export const formatSearchAdvice = ({ result }: Pick<PageRun, "result">, load: readonly string[]): string =>
   (result === undefined ? [] : searchAdvice(result, load)).map((line) => line.trim()).join(" ")
 
 const verdictClasses = { holds: "ok", avoided: "strong", violated: "bad", unknown: "warn" } as const
 
 /** The CSS class of a verdict. A run that is unfinished, or that an error ended, is never "ok". */
-export const verdictClass = ({ violation, result }: Pick<Film, "violation" | "result">): string => {
+export const verdictClass = ({ violation, result }: Pick<PageRun, "violation" | "result">): string => {
   if (violation !== undefined) return "bad"
   return result === undefined ? "dim" : verdictClasses[conclusionOf(result).outcome]
 }

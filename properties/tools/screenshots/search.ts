@@ -13,17 +13,17 @@ export const recordSearch = (): readonly Frame[] => {
   if (scenario === undefined) throw new Error("The catalogue has lost replication/lost-write.")
   const playback = playbackOf(scenario, { seed: 1, design: { promote: "fenced" } }, 1000)
   if (!playback.marks.includes("violated")) throw new Error("The search has found no violation.")
-  const film: Frame[] = []
+  const frames: Frame[] = []
   let shown: readonly unknown[] = []
   for (; !playback.isAtEnd; playback.frame(frameMillis)) {
     // A frame depends only on these, and rendering it is far slower than comparing them.
     const state = [playback.moment, playback.fading]
     const isNew = state.some((each, nth) => each !== shown[nth])
-    const last = film.at(-1)
+    const last = frames.at(-1)
     shown = state
     const canvas = isNew || last === undefined ? searchFrameOf(playback, 100, 30) : last.canvas
-    if (last?.canvas.toString() !== canvas.toString()) film.push({ canvas, millis: frameMillis })
-    else film[film.length - 1] = { ...last, millis: last.millis + frameMillis }
+    if (last?.canvas.toString() !== canvas.toString()) frames.push({ canvas, millis: frameMillis })
+    else frames[frames.length - 1] = { ...last, millis: last.millis + frameMillis }
   }
-  return [...film, { canvas: searchFrameOf(playback, 100, 30), millis: readingMillis }]
+  return [...frames, { canvas: searchFrameOf(playback, 100, 30), millis: readingMillis }]
 }

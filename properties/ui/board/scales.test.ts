@@ -2,11 +2,11 @@
 import * as fc from "fast-check"
 import { expect, it } from "vitest"
 import { type BoardRow, hueOf, repeatCell } from "#simulator/kit"
-import { drawBoxes } from "../../../src/ui/board/boxes.ts"
-import { LiveCluster } from "../../../src/ui/board/cluster.ts"
-import { initialState } from "../../../src/ui/board/cluster-state.ts"
-import { drawDial } from "../../../src/ui/board/hash-ring.ts"
-import { type Mark, MarkSheet } from "../../../src/ui/board/marks.ts"
+import { drawBoxes } from "../../../src/ui/board/draw/boxes.ts"
+import { drawDial } from "../../../src/ui/board/draw/hash-ring.ts"
+import { type Mark, MarkSheet } from "../../../src/ui/board/draw/marks.ts"
+import { LiveCluster } from "../../../src/ui/board/observe/cluster.ts"
+import { initialState } from "../../../src/ui/board/observe/cluster-state.ts"
 
 const between = (min: number, max: number) => fc.integer({ min, max })
 const some = <A>(item: fc.Arbitrary<A>) => fc.array(item, { minLength: 2, maxLength: 4 })

@@ -3,7 +3,7 @@ import { existsSync } from "node:fs"
 import * as Console from "effect/Console"
 import * as Effect from "effect/Effect"
 import { escapeControls, isAnsiTerminal } from "#simulator/text"
-import type { TalkStep } from "#ui"
+import type { Slide } from "#ui"
 import { Styled } from "../output/console.ts"
 import { writeState } from "../output/files.ts"
 import { refuse, textOf } from "../usage.ts"
@@ -45,16 +45,16 @@ export const followNotes = Effect.gen(function* () {
 })
 
 /** Starts the clock of a talk. `begins` records the start of a slide. */
-export const startTalk = (beats: readonly TalkStep[]) => {
+export const startTalk = (slides: readonly Slide[]) => {
   const since = Date.now()
   const begins = (nth: number): void => {
-    const { line = "", note = "" } = beats[nth] ?? {}
-    const now: TalkPosition = { nth, of: beats.length, line, note, next: beats[nth + 1]?.line ?? "", since }
+    const { line = "", note = "" } = slides[nth] ?? {}
+    const now: TalkPosition = { nth, of: slides.length, line, note, next: slides[nth + 1]?.line ?? "", since }
     try {
       writeState(file, JSON.stringify(now))
     } catch {
       // The directory may be read-only. The talk still works without its notes.
     }
   }
-  return { beats, begins }
+  return { slides, begins }
 }

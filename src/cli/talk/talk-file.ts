@@ -1,5 +1,5 @@
 /**
- * The parser of talk files. Each line is one slide, called a beat, and its first word says which kind. Only a bullet belongs to the
+ * The parser of talk files. Each line is one slide, and its first word says which kind. Only a bullet belongs to the
  * slide before it. The text after a space and `#` is a speaker note.
  */
 
@@ -7,7 +7,7 @@ import * as Result from "effect/Result"
 import { type Lesson, type LessonStep, lessonSteps } from "#lessons"
 import type { Scenario } from "#simulator/run"
 import { plural, quote } from "#simulator/text"
-import type { SlideContent, TalkStep } from "#ui"
+import type { Slide, SlideContent } from "#ui"
 import { findLesson } from "../lesson/answers.ts"
 import { parseCode, parseExplain } from "./code-slides.ts"
 import { parseReplay, parseRun, parseShake } from "./command-slides.ts"
@@ -79,15 +79,15 @@ const parseContent = (line: string, context: TalkContext): Parsed => {
 }
 
 /** A step of a lesson has that lesson's note, unless the talk has its own. */
-const parseBeat = (line: string, note: string, context: TalkContext): Result.Result<TalkStep, string> =>
+const parseSlide = (line: string, note: string, context: TalkContext): Result.Result<Slide, string> =>
   Result.map(parseContent(line, context), (content) => {
     const ofLesson = content._tag === "step" ? content.lesson.notes?.[lessonSteps.indexOf(content.step)] : undefined
     return { ...content, line, note: note || (ofLesson ?? "") }
   })
 
-const withBullet = (beat: TalkStep | undefined, bullet: string, note: string): Result.Result<TalkStep, string> =>
-  beat?._tag === "list"
-    ? Result.succeed({ ...beat, bullets: [...beat.bullets, bullet], note: `${beat.note} ${note}`.trim() })
+const withBullet = (slide: Slide | undefined, bullet: string, note: string): Result.Result<Slide, string> =>
+  slide?._tag === "list"
+    ? Result.succeed({ ...slide, bullets: [...slide.bullets, bullet], note: `${slide.note} ${note}`.trim() })
     : Result.fail("a bullet belongs below a line such as `slide Why quorums?`")
 
 /** A `#` inside a word is not a note: it occurs in the target of a fault, such as `n1->n2#w1`, and in titles. */
@@ -107,9 +107,9 @@ export const parseTalk = (
   lessons: readonly Lesson[],
   scenarios: readonly Scenario[],
   folder = ".",
-): Result.Result<readonly TalkStep[], string> =>
+): Result.Result<readonly Slide[], string> =>
   Result.gen(function* () {
-    const beats: TalkStep[] = []
+    const slides: Slide[] = []
     const lines = [...text.split("\n").entries()].filter(([, written]) => !/^\s*(#|$)/.test(written))
     if (lines.length > maxTalkLines)
       return yield* Result.fail(`${lines.length} slides and bullets exceed the limit of ${maxTalkLines}`)
@@ -120,16 +120,16 @@ export const parseTalk = (
         .split(bulletMark.test(written.trim()) ? noteMarkOfBullet : noteMark)
         .map((part) => part.trim())
       const note = notes.join(" #")
-      const beat = bulletMark.test(line)
-        ? withBullet(beats.pop(), line.replace(bulletMark, ""), note)
-        : parseBeat(line, note, { lessons, scenarios, folder })
-      beats.push(yield* Result.mapError(beat, (why) => `line ${nth + 1}: ${why}`))
+      const slide = bulletMark.test(line)
+        ? withBullet(slides.pop(), line.replace(bulletMark, ""), note)
+        : parseSlide(line, note, { lessons, scenarios, folder })
+      slides.push(yield* Result.mapError(slide, (why) => `line ${nth + 1}: ${why}`))
     }
-    return beats.length === 0
+    return slides.length === 0
       ? yield* Result.fail("the talk is empty; add a line such as `split-brain predict`")
-      : beats
+      : slides
   })
 
 /** Resolves once every slide has its code. */
-export const whenLoaded = (beats: readonly TalkStep[]): Promise<unknown> =>
-  Promise.all(beats.map((beat) => beat._tag === "code" && beat.loaded))
+export const whenLoaded = (slides: readonly Slide[]): Promise<unknown> =>
+  Promise.all(slides.map((slide) => slide._tag === "code" && slide.loaded))

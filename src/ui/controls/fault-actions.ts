@@ -7,7 +7,7 @@ import { interceptingKind } from "../session/actions.ts"
 import { healableIn, healedByRestart, isDown, whyTooLate } from "../session/fault-rules.ts"
 import type { FaultRequest } from "../session/session.ts"
 import type { Commands } from "./commands.ts"
-import { deliveryMenu, faultRows } from "./fault-menus.ts"
+import { deliveryMenu, faultRows } from "./menus/fault-menus.ts"
 
 export class FaultActions {
   readonly #controller: Commands

@@ -7,9 +7,9 @@ import { eventPage, requestPath } from "../pages/event.ts"
 import { invariantPage } from "../pages/invariant.ts"
 import type { PageName } from "../scene.ts"
 import type { Session } from "../session/session.ts"
-import type { Narrator } from "./narrator.ts"
-import type { Overlays } from "./overlays.ts"
-import type { Player } from "./player.ts"
+import type { Overlays } from "./menus/overlays.ts"
+import type { Narrator } from "./playback/narrator.ts"
+import type { Player } from "./playback/player.ts"
 import type { TraceList, TracePanelState } from "./trace-list.ts"
 
 /** Whether the views can be shown. */

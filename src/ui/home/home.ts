@@ -10,7 +10,7 @@ import {
 } from "#lessons"
 import { clamp } from "#simulator/util"
 import { folderOf } from "#systems"
-import { Filter, search } from "../controls/text-filter.ts"
+import { Filter, search } from "../controls/menus/text-filter.ts"
 import type { Destination } from "../navigation.ts"
 import { type Contents, courseKey, type HomeRow, type LinkRow, type Section, sectionsOf } from "./sections.ts"
 

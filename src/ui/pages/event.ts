@@ -13,7 +13,7 @@ import {
   withNamesOf,
 } from "#simulator/run"
 import { formatMillis, formatSeconds, maskData, padEnd, widthOf } from "#simulator/text"
-import type { DetailPage } from "../controls/overlays.ts"
+import type { DetailPage } from "../controls/menus/overlays.ts"
 import { formatActor } from "../controls/trace-list.ts"
 import type { StyledLine } from "../scene.ts"
 import type { Session } from "../session/session.ts"

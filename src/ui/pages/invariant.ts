@@ -3,7 +3,7 @@
 import { formatReport, reportOf } from "#search/report"
 import type { InvariantKind } from "#simulator/consistency"
 import { formatInteger, formatSeconds } from "#simulator/text"
-import type { DetailPage } from "../controls/overlays.ts"
+import type { DetailPage } from "../controls/menus/overlays.ts"
 import type { StyledLine } from "../scene.ts"
 import { type DesignRun, labelRuns } from "../session/design-runs.ts"
 import type { InvariantStatus, Session } from "../session/session.ts"

@@ -2,7 +2,7 @@
 
 import type { Run } from "#simulator/run"
 import { formatSeconds, padEnd, widthOf } from "#simulator/text"
-import type { DetailPage } from "../controls/overlays.ts"
+import type { DetailPage } from "../controls/menus/overlays.ts"
 
 export const metricsPage = ({ metrics, now }: Run): DetailPage => {
   const width = Math.max(...metrics.map(({ name }) => widthOf(name)))

@@ -3,7 +3,7 @@ import { formatDesign, type ListingLine, type ListingStyle, loadSource } from "#
 import { parseDesign } from "#simulator/kit"
 import type { Card, Scenario } from "#simulator/run"
 import { systems } from "#systems"
-import type { DetailPage } from "../controls/overlays.ts"
+import type { DetailPage } from "../controls/menus/overlays.ts"
 import type { PageLine } from "../scene.ts"
 import type { ColourRole } from "../terminal/theme.ts"
 

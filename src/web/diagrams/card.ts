@@ -2,7 +2,7 @@
 import { sumAll } from "effect/Number"
 import type { Card, CardLine, CardSide } from "#simulator/run"
 import { signOf } from "#ui/diagrams"
-import { violationOf } from "#ui/film"
+import { violationOf } from "#ui/page-run"
 import { cssRule, mediaRule } from "../styles/rules.ts"
 import { readSheets } from "../styles/sheets.ts"
 import { colours } from "../svg/theme.ts"

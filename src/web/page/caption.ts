@@ -22,7 +22,7 @@ const caption = (lead: string, text: string, colour = "strong"): PageCaption => 
 /** The headline of a card describes its failing run, so a fixed run has its own. */
 const headlineAt = (playback: PagePlayback): Headline | undefined => {
   const { explanation, scene } = playback.current
-  const { counterexampleTo, violation, result } = scene.film
+  const { counterexampleTo, violation, result } = scene.pageRun
   const { isOver } = playback.displayed
   if (playback.sent.lesson !== undefined || playback.sent.demo !== undefined) return undefined
   if (counterexampleTo !== undefined && violation === undefined)
@@ -53,25 +53,26 @@ export const captionOf = (playback: PagePlayback, board: RunBoard, allowsFaults:
     sentence,
   })
   const latest = captions.at(-1)
-  const { film, stops, from, after } = playback.current.scene
+  const { pageRun, stops, from, after } = playback.current.scene
   const { at, isOver } = playback.displayed
   const stop = stops.findLast((each) => each.at <= at && each.text !== "")
-  const verdict = formatVerdict(film)
+  const verdict = formatVerdict(pageRun)
   if (playback.refusal !== undefined) return narrate("", playback.refusal, "warn")
   if (playback.sent.demo !== undefined && !playback.isChanged) return caption("", playback.sent.demo.caption)
   const failure = playback.shown.passage && playback.violation
   if (failure) return narrate(`<time>${formatBoardTime(failure.at)}</time>`, `✗ ${failure.because}`, "bad")
   // The headline has the verdict of a fix, except in a lesson.
-  const advice = isOver && stops.length === 0 && !playback.sent.lesson && formatSearchAdvice(film, playback.sent.load)
+  const advice =
+    isOver && stops.length === 0 && !playback.sent.lesson && formatSearchAdvice(pageRun, playback.sent.load)
   if (advice) return caption("", advice, "plain")
   // If the board has just reported the damage, it has used plainer words than the invariant.
   const isReported =
-    (film.violation !== undefined || film.counterexampleTo === undefined) &&
+    (pageRun.violation !== undefined || pageRun.counterexampleTo === undefined) &&
     health === "bad" &&
     latest?.colour === "bad" &&
     latest.at > after
   if (isOver && verdict && !isReported && (stops.length === 0 || (stop?.opensCard && !playback.sent.outcome?.lead)))
-    return narrate("", verdict, verdictClass(film))
+    return narrate("", verdict, verdictClass(pageRun))
   if (stop !== undefined && stop.at >= (latest?.at ?? 0))
     return narrate(stop.label ? `<b>${escapeXml(stop.label)}</b>` : "", stop.text, stop.colour)
   if (at === from && stops[0]?.label === "1") return caption("", "The run pauses at each step to explain it.", "dim")

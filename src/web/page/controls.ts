@@ -2,7 +2,7 @@
 /** Draws the controls below a page's picture, and the replay command. */
 
 import { formatSeconds } from "#simulator/text"
-import { whyTooLate } from "#ui/film"
+import { whyTooLate } from "#ui/page-run"
 import { formatReplay } from "../summary.ts"
 import { escapeXml } from "../svg/xml.ts"
 import { element, elementOf, render } from "./dom.ts"
@@ -37,7 +37,7 @@ const exampleFaultOf = ({ view: { cast } }: PagePlayback): string =>
 
 export const drawControls = (playback: PagePlayback, allows: Allowed): void => {
   const { at, end, rate, isPlaying, isAtEnd } = playback.player
-  const { film, from, stops } = playback.current.scene
+  const { pageRun, from, stops } = playback.current.scene
   const slider = Object.assign(elementOf(HTMLInputElement, "at"), { min: from, max: end, value: at })
   const slowed = isPlaying ? Math.round(1_000_000 / rate) : 1
   render("time", `${formatSeconds(at)} s${slowed > 1 ? `<span> · ${slowed}× slower</span>` : ""}`)
@@ -48,7 +48,7 @@ export const drawControls = (playback: PagePlayback, allows: Allowed): void => {
     all
       .filter((each) => each.at > from && each.at < before)
       .map((each) => `<i class="${name}" style="left:${((100 * (each.at - from)) / (end - from)).toFixed(1)}%"></i>`)
-  render("marks", [...ticks("stop", stops, end), ...ticks("", film.marks, playback.isSecret ? at : end)].join(""))
+  render("marks", [...ticks("stop", stops, end), ...ticks("", pageRun.marks, playback.isSecret ? at : end)].join(""))
   const [act = "", label = ""] = actionOf(playback, allows) ?? []
   if (act === "" && document.activeElement === element("action")) element("play").focus({ preventScroll: true })
   render("action", escapeXml(label))
@@ -59,7 +59,7 @@ export const drawControls = (playback: PagePlayback, allows: Allowed): void => {
   elementOf(HTMLInputElement, "faults").placeholder ||= exampleFaultOf(playback)
   for (const id of ["open-designs", "save"]) element(id).hidden = !allows.designs
   for (const each of document.querySelectorAll<HTMLElement>(".sent")) each.hidden = playback.isChanged
-  const { result } = film
+  const { result } = pageRun
   if (result === undefined) return
   playback.current.command ??= formatReplay(result, playback.sent.load)
   element("replay").dataset.digest = result.digest

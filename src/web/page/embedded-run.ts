@@ -1,7 +1,7 @@
 /** The data that a page embeds about a run. It holds only the input, because the browser simulates the run again. */
 import type { TextHashes } from "#lessons"
 import type { Input, RunResult, Scenario } from "#simulator/run"
-import type { CardPlayback } from "#ui/film"
+import type { CardPlayback } from "#ui/page-run"
 import type { Headline } from "../diagrams/card.ts"
 
 export interface EmbeddedRun {
@@ -17,7 +17,7 @@ export interface EmbeddedRun {
   readonly counterexampleTo?: string | undefined
   /** The files that the command line needs as `--load` to replay the run. */
   readonly load: readonly string[]
-  /** The steps and the fix of the card that the page shows. */
+  /** The steps and the fix of the card that the page shows. Saved pages have this field's name. */
   readonly story?: CardPlayback | undefined
   /** The headline that replaces the question when the run is over. */
   readonly outcome?: Headline | undefined

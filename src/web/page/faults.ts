@@ -6,12 +6,12 @@ import { formatTime, type Input, withFaults } from "#simulator/run"
 import { formatSeconds } from "#simulator/text"
 import type { Fault } from "#simulator/world"
 import { regionalFaults } from "#ui/board"
-import { healableIn, healedByRestart, isDown, leadMicros, scriptedFaultNotice, whyTooLate } from "#ui/film"
+import { healableIn, healedByRestart, isDown, leadMicros, scriptedFaultNotice, whyTooLate } from "#ui/page-run"
 import type { Allowed } from "./controls.ts"
 import { element } from "./dom.ts"
 import { tools } from "./menus.ts"
 import { type PagePlayback, shortestFault } from "./playback.ts"
-import type { FilmScene } from "./player.ts"
+import type { PageScene } from "./player.ts"
 
 /** A lesson changes these rules with each step. */
 export interface FaultRules {
@@ -31,7 +31,7 @@ export class FaultEditor {
   readonly #playback: PagePlayback
   readonly #rules: FaultRules
   /** A click on a node while a scene was loading. */
-  #waiting: { readonly tool: string; readonly node: string; readonly at: number; readonly scene: FilmScene } | undefined
+  #waiting: { readonly tool: string; readonly node: string; readonly at: number; readonly scene: PageScene } | undefined
 
   constructor(playback: PagePlayback, rules: FaultRules) {
     this.#playback = playback
@@ -76,7 +76,7 @@ export class FaultEditor {
     if (tool === "crash" && client === false && isDown(view, index)) {
       const causes = healedByRestart(
         node,
-        { run: scene.film.run, view },
+        { run: scene.pageRun.run, view },
         healable,
         "Click the region or node that has it.",
       )

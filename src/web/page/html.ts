@@ -15,7 +15,7 @@ import {
 } from "#lessons"
 import { type Input, parseTime, run, type Scenario, withLoadFlags } from "#simulator/run"
 import { layOutPage, type PageLayout } from "#ui/board"
-import { Film, openingOf, storyOf } from "#ui/film"
+import { cardPlaybackOf, openingOf, PageRun } from "#ui/page-run"
 import { headlineOf, renderCard } from "../diagrams/card.ts"
 import { readSheets } from "../styles/sheets.ts"
 import { formatReplay, type RunExport } from "../summary.ts"
@@ -30,15 +30,15 @@ const layoutSheets = ["screen.css", "controls.css", "menus.css", "lesson.css", "
 /** The size of the board before the script has measured the screen, in cells. */
 const stillSize = [112, 24] as const
 
-/** The board of a film at a time in microseconds. */
-const boardOf = (film: Film, at: number, [width, height]: readonly [number, number] = stillSize): PageLayout => {
-  while (!film.has(at)) film.make(1000)
-  return layOutPage(film.viewAt(at).board, width, height)
+/** The board of a run at a time in microseconds. */
+const boardOf = (pageRun: PageRun, at: number, [width, height]: readonly [number, number] = stillSize): PageLayout => {
+  while (!pageRun.has(at)) pageRun.make(1000)
+  return layOutPage(pageRun.viewAt(at).board, width, height)
 }
 
 /** The board of a run at a time in microseconds, in a size in cells. */
 export const boardAt = (scenario: Scenario, input: Input, at: number, size: readonly [number, number]): PageLayout =>
-  boardOf(new Film(scenario, input), at, size)
+  boardOf(new PageRun(scenario, input), at, size)
 
 const renderScripts = (sent: EmbeddedRun, script: string): string =>
   `<script type="application/json" id="embedded-run">${toScriptJson(sent)}</script>\n${embedScript(script)}`
@@ -144,12 +144,12 @@ export const renderRunPage = ({ result, card, load, site, broken }: RunExport, s
   const { scenario, input } = result
   const counterexampleTo = broken?.invariant ?? result.counterexampleTo
   const about = counterexampleTo === undefined ? scenario.about : [counterexampleTo]
-  const film = new Film(scenario, input, about)
+  const pageRun = new PageRun(scenario, input, about)
   const hasScriptedFaults = JSON.stringify(input.faults) === JSON.stringify(scenario.script(input.seed).faults)
   const isScript = hasScriptedFaults && card?.answer !== ""
   // The opening of any other run depends on its violation, and on nothing after that.
-  while (!isScript && film.result === undefined && film.violation === undefined) film.make(Infinity)
-  const from = isScript ? Math.max(1, openingOf(scenario, input.faults).at) : film.opening
+  while (!isScript && pageRun.result === undefined && pageRun.violation === undefined) pageRun.make(Infinity)
+  const from = isScript ? Math.max(1, openingOf(scenario, input.faults).at) : pageRun.opening
   const question = card?.question || (isScript && scenario.opening?.question.replace(/^Press .\. /, ""))
   const headline = {
     title: scenario.card?.concept ?? scenario.name,
@@ -164,12 +164,12 @@ export const renderRunPage = ({ result, card, load, site, broken }: RunExport, s
     about: scenario.name,
     site,
     headline,
-    board: boardOf(film, from),
+    board: boardOf(pageRun, from),
     card: card && renderCard(card),
     command: formatReplay(result, load),
     more: broken === undefined ? "" : details("Full report", broken.report),
   }
-  const explained = card && { story: storyOf(card, from, input.calmAt), outcome: headlineOf(card) }
+  const explained = card && { story: cardPlaybackOf(card, from, input.calmAt), outcome: headlineOf(card) }
   const saved = savedResultOf(result)
   const sent = { input: compactInput(scenario, input), saved, from, about, counterexampleTo, load, ...explained }
   return renderPage(parts, sentence(scenario.summary), sent, script)

@@ -26,7 +26,7 @@ import {
 import { withLoadFlags } from "#simulator/run"
 import type { FaultKind } from "#simulator/world"
 import { regionalFaults } from "#ui/board"
-import { leadMicros } from "#ui/film"
+import { leadMicros } from "#ui/page-run"
 import { download, element, elementOf, onButton, render } from "./dom.ts"
 import type { EmbeddedLesson } from "./embedded-run.ts"
 import { renderRule } from "./layout.ts"

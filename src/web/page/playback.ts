@@ -6,14 +6,14 @@ import { cardInSteps, viewsInSteps, withChange } from "#search/report"
 import type { Card, CardView, Input, Scenario } from "#simulator/run"
 import { deepEqual } from "#simulator/util"
 import { isTimed } from "#ui/diagrams"
-import { type CaptionStop, type CardPlayback, Film, storyOf } from "#ui/film"
+import { type CaptionStop, type CardPlayback, cardPlaybackOf, PageRun } from "#ui/page-run"
 import { headlineOf, renderCard } from "../diagrams/card.ts"
 import { conclusionHeadline } from "../summary.ts"
 import { element, inBackground } from "./dom.ts"
 import { type EmbeddedRun, formatDifference, savedResultOf } from "./embedded-run.ts"
 import type { Pane } from "./layout.ts"
 import { Pictures } from "./panes.ts"
-import { FilmPlayer, type FilmScene, prefersReducedMotion } from "./player.ts"
+import { PagePlayer, type PageScene, prefersReducedMotion } from "./player.ts"
 
 /** The duration of a fault that the user ends at once, in microseconds. All of the user's faults start and end at a multiple of it. */
 export const shortestFault = 1000
@@ -42,7 +42,7 @@ interface Explanation extends Pick<EmbeddedRun, "story" | "outcome"> {
 /** A run with the user's changes. Its views and its explanation are computed in the background. */
 interface Current {
   readonly input: Input
-  scene: FilmScene
+  scene: PageScene
   views: { readonly all: readonly CardView[]; readonly timed: readonly CardView[] }
   explanation?: Explanation | undefined
   /** Whether the run is the right side of the card in `explanation`. */
@@ -52,9 +52,9 @@ interface Current {
   command?: string
 }
 
-type HowToPlay = Pick<FilmScene, "stops" | "after"> & Pick<ViewedRun, "counterexampleTo">
+type HowToPlay = Pick<PageScene, "stops" | "after"> & Pick<ViewedRun, "counterexampleTo">
 
-/** The run before one of the user's changes, and the time of that change. It has no film, which would keep a whole trace in memory. */
+/** The run before one of the user's changes, and the time of that change. It has no `PageRun`, which would keep a whole trace in memory. */
 interface Earlier extends Pick<Current, "input" | "explanation" | "isFix"> {
   readonly how: HowToPlay
   readonly at: number
@@ -65,7 +65,7 @@ const refusalMillis = 4000
 
 export class PagePlayback {
   readonly sent: EmbeddedRun
-  readonly player: FilmPlayer
+  readonly player: PagePlayer
   readonly pictures = new Pictures()
   readonly #draw: () => void
   /** The explanation that the file itself has, if any. */
@@ -83,7 +83,7 @@ export class PagePlayback {
   constructor(shown: ViewedRun, sent: EmbeddedRun, draw: () => void) {
     const { story, outcome } = sent
     this.sent = sent
-    this.player = new FilmPlayer(draw)
+    this.player = new PagePlayer(draw)
     this.#draw = draw
     this.#original = story && { story, outcome, card: element("card").innerHTML }
     this.#savedInput = shown.input
@@ -123,23 +123,23 @@ export class PagePlayback {
   get view() {
     const { at } = this.player
     const isBlip = this.current.input.faults.some((fault) => fault.at === at && fault.for === shortestFault)
-    return this.current.scene.film.viewAt(isBlip ? at + shortestFault : at)
+    return this.current.scene.pageRun.viewAt(isBlip ? at + shortestFault : at)
   }
 
   /** The pane to play in: the diagram, if the board cannot show the scenario's subject. */
   get #firstPane(): Pane {
     const { scenario, pauses } = this.shown
     const showsView =
-      this.shown.passage?.showsView ?? scenario.opening?.showsView ?? !this.current.scene.film.hasOwnBoard
+      this.shown.passage?.showsView ?? scenario.opening?.showsView ?? !this.current.scene.pageRun.hasOwnBoard
     return showsView && pauses === undefined ? "views" : "cluster"
   }
 
   /** The violation, once playback has reached it. One before the question of a lesson would give its answer away. */
   get violation() {
     if (this.shown.passage !== undefined) return violationAt(this.shown.passage, this.player.at)
-    const { film, after } = this.current.scene
+    const { pageRun, after } = this.current.scene
     const since = this.shown.until === undefined ? -1 : after
-    const { violation } = film
+    const { violation } = pageRun
     return violation !== undefined && violation.at <= this.player.at && violation.at > since ? violation : undefined
   }
 
@@ -172,7 +172,7 @@ export class PagePlayback {
     explanation?: Explanation,
   ): Current {
     const { scenario, from, about } = this.shown
-    const scene = { film: new Film(scenario, input, about, counterexampleTo), from: Math.min(from, at), ...how }
+    const scene = { pageRun: new PageRun(scenario, input, about, counterexampleTo), from: Math.min(from, at), ...how }
     const current: Current = { input, scene, views: { all: [], timed: [] }, explanation }
     this.current = current
     this.play(at, plays)
@@ -205,7 +205,7 @@ export class PagePlayback {
 
   #remember(at: number): void {
     const { input, scene, explanation, isFix } = this.current
-    const how = { stops: scene.stops, after: scene.after, counterexampleTo: scene.film.counterexampleTo }
+    const how = { stops: scene.stops, after: scene.after, counterexampleTo: scene.pageRun.counterexampleTo }
     this.#earlier.push({ input, how, at, explanation, isFix })
   }
 
@@ -218,7 +218,7 @@ export class PagePlayback {
 
   /** The invariant that the current input has violated, with this design or an earlier one. Its run with another design is about that. */
   get violated(): string | undefined {
-    const { counterexampleTo, violation } = this.current.scene.film
+    const { counterexampleTo, violation } = this.current.scene.pageRun
     return counterexampleTo ?? violation?.name
   }
 
@@ -270,7 +270,7 @@ export class PagePlayback {
 
   /** Warns if the saved input has ended differently here. The warning stays, because later runs use the same code. */
   #compare(current: Current): void {
-    const { result } = current.scene.film
+    const { result } = current.scene.pageRun
     const { saved } = this.sent
     if (result === undefined || saved === undefined || current.isCompared) return
     current.isCompared = true
@@ -281,8 +281,8 @@ export class PagePlayback {
 
   /** Starts to compute the card, once the run has ended. */
   #explain(current: Current): void {
-    const { film, from } = current.scene
-    const { result, violation } = film
+    const { pageRun, from } = current.scene
+    const { result, violation } = pageRun
     const { scenario, explain } = this.shown
     if (result === undefined || current.explanation !== undefined || current.isExplaining || this.isSecret) return
     current.isExplaining = true
@@ -291,7 +291,7 @@ export class PagePlayback {
         ? {
             card: renderCard(explained),
             outcome: headlineOf(explained),
-            story: storyOf(explained, from, current.input.calmAt),
+            story: cardPlaybackOf(explained, from, current.input.calmAt),
           }
         : { card: "", outcome: conclusionHeadline(result) }
       this.#draw()
@@ -316,8 +316,8 @@ export class PagePlayback {
   /** Goes to the next or the previous stop, or start or end of a fault. */
   step(direction: 1 | -1): void {
     const { at, end } = this.player
-    const { film, from, stops } = this.current.scene
-    const times = [from, end, ...[...stops, ...film.marks].map((each) => each.at)].sort((a, b) => a - b)
+    const { pageRun, from, stops } = this.current.scene
+    const times = [from, end, ...[...stops, ...pageRun.marks].map((each) => each.at)].sort((a, b) => a - b)
     const time = direction === 1 ? times.find((each) => each > at) : times.findLast((each) => each < at)
     if (time !== undefined) this.seek(time)
   }

@@ -1,7 +1,7 @@
 /// <reference lib="dom" />
-/** Plays a `Film` from stop to stop. The simulation advances in slices between animation frames, so the page stays responsive. */
+/** Plays a `PageRun` from stop to stop. The simulation advances in slices between animation frames, so the page stays responsive. */
 import { clamp } from "#simulator/util"
-import { type CaptionStop, type Film, rateToEnd } from "#ui/film"
+import { type CaptionStop, type PageRun, rateToEnd } from "#ui/page-run"
 
 /** The events in one slice, and the milliseconds of simulation per frame: during playback, and while the user is waiting. */
 const eventsPerSlice = 500
@@ -9,14 +9,14 @@ const playingBudgetMillis = 6
 const loadingBudgetMillis = 40
 /** Progress is shown once loading has taken this many milliseconds. */
 const progressDelayMillis = 300
-/** The faults of a film without stops take at most this many wall seconds. */
+/** The faults of a run without stops take at most this many wall seconds. */
 const maxSeconds = 20
 
 export const prefersReducedMotion = (): boolean => matchMedia("(prefers-reduced-motion: reduce)").matches
 
-/** A film, and how to play it. Times are in microseconds. */
-export interface FilmScene {
-  readonly film: Film
+/** A run, and how to play it. Times are in microseconds. */
+export interface PageScene {
+  readonly pageRun: PageRun
   /** The start of the time line. */
   readonly from: number
   /** Playback pauses at each stop, and ends at the last one. Without stops, it ends at the violation, or else with the run. */
@@ -26,27 +26,27 @@ export interface FilmScene {
 }
 
 /** The violation at which a scene without stops ends, if there is one. */
-const finalViolationOf = ({ film: { violation }, after }: FilmScene) =>
+const finalViolationOf = ({ pageRun: { violation }, after }: PageScene) =>
   violation !== undefined && violation.at > after ? violation : undefined
 
 /** A verdict without a violation covers the recovery phase, so the scene does too. */
-const endOf = (scene: FilmScene): number => {
-  const { film, stops, after } = scene
-  const endOfRun = film.result === undefined ? Math.max(film.now, film.input.calmAt) : film.now
+const endOf = (scene: PageScene): number => {
+  const { pageRun, stops, after } = scene
+  const endOfRun = pageRun.result === undefined ? Math.max(pageRun.now, pageRun.input.calmAt) : pageRun.now
   return stops.at(-1)?.at ?? finalViolationOf(scene)?.at ?? Math.max(after, endOfRun)
 }
 
 /** Whether the end of a scene is known and simulated. */
-const isWhole = (scene: FilmScene): boolean => {
-  const { film, stops } = scene
-  const isKnown = stops.length > 0 || film.result !== undefined || finalViolationOf(scene) !== undefined
-  return isKnown && film.has(endOf(scene))
+const isWhole = (scene: PageScene): boolean => {
+  const { pageRun, stops } = scene
+  const isKnown = stops.length > 0 || pageRun.result !== undefined || finalViolationOf(scene) !== undefined
+  return isKnown && pageRun.has(endOf(scene))
 }
 
-export class FilmPlayer {
+export class PagePlayer {
   readonly #draw: () => void
-  #scene: FilmScene | undefined
-  #next: { readonly scene: FilmScene; readonly at: number; readonly since: number } | undefined
+  #scene: PageScene | undefined
+  #next: { readonly scene: PageScene; readonly at: number; readonly since: number } | undefined
   #at = 0
   #isPlaying = false
   #isAwake = false
@@ -58,7 +58,7 @@ export class FilmPlayer {
   }
 
   /** The scene on display. */
-  get scene(): FilmScene | undefined {
+  get scene(): PageScene | undefined {
     return this.#scene
   }
 
@@ -70,7 +70,7 @@ export class FilmPlayer {
   /** The loading progress, from 0 to 1. It is undefined unless loading has taken `progressDelayMillis`. */
   get progress(): number | undefined {
     if (this.#next === undefined || performance.now() < this.#next.since + progressDelayMillis) return undefined
-    return this.#next.scene.film.share
+    return this.#next.scene.pageRun.share
   }
 
   /** The displayed time in microseconds, or the one that is loading. */
@@ -94,30 +94,33 @@ export class FilmPlayer {
   /** The speed, in virtual microseconds per wall second. */
   get rate(): number {
     if (this.#scene === undefined) return 1
-    const { film, from, stops } = this.#scene
+    const { pageRun, from, stops } = this.#scene
     if (stops.length === 0 && finalViolationOf(this.#scene) === undefined) {
-      const { calmAt } = film.input
+      const { calmAt } = pageRun.input
       // The user has already seen the faults of a counterexample, so they play faster.
-      const rate = rateToEnd(this.#at, film.counterexampleTo === undefined ? calmAt : from, calmAt)
-      return Math.max(film.pace, (calmAt - from) / maxSeconds, rate)
+      const rate = rateToEnd(this.#at, pageRun.counterexampleTo === undefined ? calmAt : from, calmAt)
+      return Math.max(pageRun.pace, (calmAt - from) / maxSeconds, rate)
     }
     const next = stops.find(({ at }) => at > this.#at)
-    if (next?.seconds === undefined) return Math.max(film.pace, (this.end - from) / maxSeconds)
+    if (next?.seconds === undefined) return Math.max(pageRun.pace, (this.end - from) / maxSeconds)
     // Stops that are only moments apart do not need seconds.
-    return Math.max(film.pace / 50, (next.at - (stops.findLast(({ at }) => at <= this.#at)?.at ?? from)) / next.seconds)
+    return Math.max(
+      pageRun.pace / 50,
+      (next.at - (stops.findLast(({ at }) => at <= this.#at)?.at ?? from)) / next.seconds,
+    )
   }
 
   /** Switches to another scene once it is simulated up to `at`, which may be infinite. The current one stays on display until then. */
-  load(scene: FilmScene, at: number): void {
+  load(scene: PageScene, at: number): void {
     this.#next = { scene, at, since: performance.now() }
     this.#wake()
   }
 
-  /** Goes to a time, or as near to it as the film allows. */
+  /** Goes to a time, or as near to it as the run allows. */
   seek(at: number): void {
     if (this.#scene === undefined) return
-    const { film, from } = this.#scene
-    this.#at = clamp(film.has(at) ? at : film.now - 1, from, this.end)
+    const { pageRun, from } = this.#scene
+    this.#at = clamp(pageRun.has(at) ? at : pageRun.now - 1, from, this.end)
   }
 
   setPlaying(isPlaying: boolean): void {
@@ -140,23 +143,23 @@ export class FilmPlayer {
     if (this.#isPlaying && this.#next === undefined) this.#play(clamp(now - this.#since, 0, 100))
     this.#since = now
     this.#draw()
-    this.#isAwake = this.#isPlaying || this.#next !== undefined || this.#scene?.film.result === undefined
+    this.#isAwake = this.#isPlaying || this.#next !== undefined || this.#scene?.pageRun.result === undefined
     if (this.#isAwake) requestAnimationFrame(this.#tick)
   }
 
   #work(): void {
-    const { film } = this.#next?.scene ?? this.#scene ?? {}
-    if (film === undefined) return
-    const isBuffered = this.#next === undefined && this.#isPlaying && film.has(this.#at + this.rate)
+    const { pageRun } = this.#next?.scene ?? this.#scene ?? {}
+    if (pageRun === undefined) return
+    const isBuffered = this.#next === undefined && this.#isPlaying && pageRun.has(this.#at + this.rate)
     const end = performance.now() + (isBuffered ? playingBudgetMillis : loadingBudgetMillis)
-    while (film.result === undefined && performance.now() < end) film.make(eventsPerSlice)
+    while (pageRun.result === undefined && performance.now() < end) pageRun.make(eventsPerSlice)
   }
 
   /** Switches to the scene that was loading, once it is ready. */
   #change(): void {
     if (this.#next === undefined) return
     const { scene, at } = this.#next
-    if (!scene.film.has(at) && !isWhole(scene)) return
+    if (!scene.pageRun.has(at) && !isWhole(scene)) return
     this.#next = undefined
     this.#scene = scene
     this.#at = Math.min(at, this.end)

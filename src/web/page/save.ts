@@ -12,10 +12,10 @@ const renderCopy = (playback: PagePlayback, question: string): string => {
   const { card = "", ...explained } = (!playback.isFix && explanation) || {}
   const embedded: EmbeddedRun = {
     input: compactInput(scenario, input),
-    saved: scene.film.result && savedResultOf(scene.film.result),
+    saved: scene.pageRun.result && savedResultOf(scene.pageRun.result),
     from: scene.from,
     about,
-    counterexampleTo: scene.film.counterexampleTo,
+    counterexampleTo: scene.pageRun.counterexampleTo,
     load: playback.sent.load,
     ...explained,
   }
