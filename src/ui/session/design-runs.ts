@@ -28,15 +28,6 @@ export interface DesignRun {
   readonly results: readonly InvariantResult[]
 }
 
-/** The invariant that the latest failing design has violated: the first that the scenario is `about`, or else the first of all. */
-export const violatedByEarlier = (runs: readonly DesignRun[], about: readonly string[]): string | undefined => {
-  const { results = [] } = runs.findLast(({ verdict }) => verdict === "violated") ?? {}
-  const violated = results
-    .flatMap(({ name, violation }) => (violation === undefined ? [] : { name, entry: violation.entry }))
-    .sort((a, b) => a.entry - b.entry)
-  return (violated.find(({ name }) => about.includes(name)) ?? violated[0])?.name
-}
-
 /** The verdict of a run in progress. It holds once one of the `subjects` was checked. */
 export const verdictSoFar = (results: readonly InvariantResult[], subjects: readonly string[]): ReplayOutcome => {
   if (results.some(({ verdict }) => verdict === "violated")) return "violated"

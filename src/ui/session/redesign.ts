@@ -1,0 +1,32 @@
+/** A change of the design or the parameters of a session's input, and why it may be impossible. */
+
+import { withChange } from "#search/report"
+import type { Design, ParameterValues } from "#simulator/kit"
+import { type Input, resizeInput, type Scenario, validateDesignAndSize, validateInput } from "#simulator/run"
+import { type Action, inputOf } from "./actions.ts"
+
+/** An input with other design values or parameters. */
+export const redesigned = (scenario: Scenario, origin: Input, change: Design): Input => {
+  // A constraint must not undo the user's earlier values, so the change repeats them.
+  const earlier = Object.entries(origin.size).map(([name, value]) => [name, `${value}`])
+  return withChange(scenario, origin, { ...Object.fromEntries(earlier), ...change })
+}
+
+/** Says why an input cannot run with these parameter values, given the `operations` of its script and the user's `actions`. */
+export const whyNotResizable = (
+  scenario: Scenario,
+  origin: Input,
+  { operations }: Pick<Input, "operations">,
+  actions: readonly Action[],
+  values: ParameterValues,
+): string | undefined => {
+  const input = { ...origin, operations, size: { ...origin.size, ...values } }
+  const withActions = () =>
+    inputOf(
+      { ...input, faults: resizeInput(scenario, origin, values).faults, core: [] },
+      actions.filter(({ _tag }) => _tag !== "switched traffic"),
+      { switches: [] },
+    )
+  const error = validateDesignAndSize(scenario, input) ?? validateInput(scenario, withActions())
+  return error && `Not possible: ${error.split(";")[0]}.`
+}
