@@ -10,7 +10,8 @@ import { launcher, wantsColour } from "#simulator/text"
 import { systems } from "#systems"
 import { knownListing } from "../load/catalogue.ts"
 import { printLines, Styled } from "../output/console.ts"
-import { accept, find, parseDesignValue } from "../usage.ts"
+import { find, parseDesignValue } from "../parsers.ts"
+import { accept } from "../usage.ts"
 import { root } from "./root.ts"
 
 /** The terminal's own 16 colours, which suit both dark and light themes. */

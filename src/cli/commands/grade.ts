@@ -22,10 +22,11 @@ import { type GradedPart, partsToGrade } from "../grading/parts.ts"
 import { entriesOf } from "../grading/submissions.ts"
 import { printLines } from "../output/console.ts"
 import { formatClock, statusLine } from "../output/progress.ts"
+import { parseInteger } from "../parsers.ts"
 import { maxJobs, searchDefaults } from "../pool/pool.ts"
 import { awaitSignal } from "../process/events.ts"
 import { exitWith } from "../process/invocation.ts"
-import { acceptOr, note, parseInteger, refuse, UsageError } from "../usage.ts"
+import { acceptOr, note, refuse, UsageError } from "../usage.ts"
 import { root } from "./root.ts"
 
 interface Student {

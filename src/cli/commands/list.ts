@@ -11,7 +11,8 @@ import * as flags from "../flags.ts"
 import { knownListing } from "../load/catalogue.ts"
 import { listJson } from "../output/json.ts"
 import { formatOverview, formatSystem, type Groups, listingWidth, scenariosOf } from "../output/listing.ts"
-import { accept, find } from "../usage.ts"
+import { find } from "../parsers.ts"
+import { accept } from "../usage.ts"
 import { root } from "./root.ts"
 
 export const groups: Groups = topics.map(({ title, entries }) => [title, entries.map(({ system }) => system.name)])

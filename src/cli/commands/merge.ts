@@ -11,10 +11,11 @@ import * as flags from "../flags.ts"
 import { knownScenarios, setUp } from "../load/catalogue.ts"
 import { checkOutputFlag } from "../output/files.ts"
 import { printShakeOutcome } from "../output/shake-result.ts"
+import { find } from "../parsers.ts"
 import { searchDefaults, shakeInPool } from "../pool/pool.ts"
 import { chunkOf, readShard, runRangeOf, type Shard } from "../pool/shard.ts"
 import { sourceChecker } from "../sources.ts"
-import { accept, find, refuse } from "../usage.ts"
+import { accept, refuse } from "../usage.ts"
 import { root } from "./root.ts"
 
 /** How many missing shards an error names. */

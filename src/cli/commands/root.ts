@@ -14,8 +14,9 @@ import { commandLine, flag, launcher } from "#simulator/text"
 import * as flags from "../flags.ts"
 import { knownCourse, knownScenarios } from "../load/catalogue.ts"
 import { checkOutputFlag } from "../output/files.ts"
+import { find } from "../parsers.ts"
 import { openTui, supportsTui } from "../terminal-ui.ts"
-import { accept, find, refuse } from "../usage.ts"
+import { accept, refuse } from "../usage.ts"
 
 const seed = 1
 

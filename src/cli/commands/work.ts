@@ -8,7 +8,8 @@ import { launcher } from "#simulator/text"
 import { codeHash } from "../code-hash.ts"
 import * as flags from "../flags.ts"
 import { knownScenarios, setUp } from "../load/catalogue.ts"
-import { acceptOr, parseInteger, parseRealTime, refuse } from "../usage.ts"
+import { parseInteger, parseRealTime } from "../parsers.ts"
+import { acceptOr, refuse } from "../usage.ts"
 import { root } from "./root.ts"
 
 const defaultLease = 30_000_000

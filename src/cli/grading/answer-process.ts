@@ -8,8 +8,9 @@ import { formatTime } from "#simulator/run"
 import { escapeControls } from "#simulator/text"
 import * as flags from "../flags.ts"
 import { seedOf } from "../input.ts"
+import { parseInteger, parseRealTime, parseSize } from "../parsers.ts"
 import { type AnswerRequest, WorkerProcess } from "../pool/worker-process.ts"
-import { acceptOr, parseInteger, parseRealTime, parseSize, refuse } from "../usage.ts"
+import { acceptOr, refuse } from "../usage.ts"
 import type { PartOutcome } from "./outcome.ts"
 
 /** The flags that `check` and `grade` share. */

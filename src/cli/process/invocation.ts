@@ -23,7 +23,8 @@ import { joinTokens, type RunResult, versions } from "#simulator/run"
 import { wantsColour } from "#simulator/text"
 import { escapingConsole, setAscii, wrappingConsole } from "../output/console.ts"
 import { exitCodeOf, internalErrorCode } from "../output/json.ts"
-import { formatCliError, joinNegatives, note, printError, refuse, type UsageError } from "../usage.ts"
+import { note, printError, refuse, type UsageError } from "../usage.ts"
+import { formatCliError, joinNegatives } from "./arguments.ts"
 
 class ExitStatus extends Context.Service<ExitStatus, { code: number }>()("snowglobe/Status") {}
 

@@ -9,7 +9,9 @@ import type { Scenario } from "#simulator/run"
 import { plural } from "#simulator/text"
 import { systems } from "#systems"
 import type { SlideContent } from "#ui"
-import { accept, find, parseDesignValue, reading, refuse, textOf } from "../usage.ts"
+import { find, parseDesignValue } from "../parsers.ts"
+import { reading, textOf } from "../read-file.ts"
+import { accept, refuse } from "../usage.ts"
 import { toResult } from "./command-slides.ts"
 
 /** An audience reads far fewer lines, and a whole bundle would take seconds to highlight. */

@@ -20,9 +20,10 @@ import {
   withFaults,
   withUntil,
 } from "../input.ts"
+import { find, parseParameters } from "../parsers.ts"
 import { parseFlags } from "../process/invocation.ts"
 import { refuseUntuned } from "../untuned.ts"
-import { accept, find, parseParameters, refuse, type UsageError } from "../usage.ts"
+import { accept, refuse, type UsageError } from "../usage.ts"
 import { searchInSteps } from "./search-in-steps.ts"
 
 /** Splits a line as a shell does, so that a command can be pasted with its quotes. */

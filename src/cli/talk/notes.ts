@@ -6,7 +6,8 @@ import { escapeControls, isAnsiTerminal } from "#simulator/text"
 import type { Slide } from "#ui"
 import { Styled } from "../output/console.ts"
 import { writeState } from "../output/files.ts"
-import { refuse, textOf } from "../usage.ts"
+import { textOf } from "../read-file.ts"
+import { refuse } from "../usage.ts"
 
 /** A running talk writes its position to this file, which `--notes` reads. */
 const file = ".snowglobe/talk.json"
