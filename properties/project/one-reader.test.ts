@@ -22,7 +22,7 @@ const exceptions = {
   "bytes that are hashed or copied": ["cli/grading/grade-files.ts", "cli/sources.ts", "platform/node/project-files.ts"],
   "the bytes of simulated disks and messages": [
     "platform/body.ts",
-    "platform/node/runtime.ts",
+    "platform/node/replacements.ts",
     "simulator/kit/storage/record-format.ts",
     "web/page/node-shims.ts",
   ],

@@ -5,7 +5,7 @@ import { hostname } from "node:os"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { defineNodeSystem } from "#platform/node"
-import { sharedClasses } from "../../../src/platform/node/runtime.ts"
+import { sharedClasses } from "../../../src/platform/node/replacements.ts"
 import { connectionProbes, probes } from "../../support/fixtures/node/replacement-probes.ts"
 import { callOnce, simulate, sleep } from "../network/simulate.ts"
 

@@ -9,7 +9,7 @@ import { notSimulated, outsideSandbox, refuse } from "#simulator/world"
 import { addressField, destinationOf, Ports } from "../addresses.ts"
 import { packed, received } from "../body.ts"
 import { networkError } from "../tcp.ts"
-import { addressInfo, bindError, localAddressOf, nodeError, portOf } from "./net.ts"
+import { addressInfo, bindError, localAddressOf, nodeError, portOf } from "./net-endpoints.ts"
 import { callbackIn, currentOs, familyOf, type OperatingSystem } from "./os.ts"
 
 type Receiver = (bytes: Uint8Array, sender: string, port: number) => void

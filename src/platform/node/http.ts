@@ -2,8 +2,11 @@
 import http from "node:http"
 import https from "node:https"
 import type { Duplex } from "node:stream"
-import { allowed, connect, listening, nodeError, openSockets } from "./net.ts"
-import { callable, callbackIn, inheritable, type OperatingSystem } from "./os.ts"
+import { connect } from "./net.ts"
+import { nodeError } from "./net-endpoints.ts"
+import { listening } from "./net-server.ts"
+import { openSockets } from "./net-socket.ts"
+import { allowed, callable, callbackIn, inheritable, type OperatingSystem } from "./os.ts"
 import { secure, simulatedTls } from "./tls.ts"
 
 /** The listener with which a server starts a real timer for `headersTimeout` and `requestTimeout`. */

@@ -3,20 +3,25 @@ import * as Schema from "effect/Schema"
 import { type DefinitionCheck, fieldsOf, findNonJson } from "#simulator/kit"
 import { cycleIn } from "#simulator/world"
 
-/** Refuses a field that is neither one of the `documented` ones, nor passed on to a `kind` of `defineSystem`. */
+/** The names of all fields of the type `A`. The compiler keeps the list complete. */
+export const fieldNames = <A>(fields: NoInfer<Readonly<Record<keyof A, 1>>>): readonly string[] => Object.keys(fields)
+
+/**
+ * Refuses a field that is not `documented`. A system and a role may also have those that they pass on to `defineSystem`. The fields of a
+ * server, such as `postgres()`, are called options.
+ */
 export const expectKnownFields = (
   given: object,
-  kind: "system" | "role",
+  kind: "system" | "role" | "server",
   documented: readonly string[],
   where: string,
   expect: DefinitionCheck,
 ): void => {
-  const known = [...documented, ...Object.keys(fieldsOf({})[kind])]
+  const known = kind === "server" ? documented : [...documented, ...Object.keys(fieldsOf({})[kind])]
   const [unknown] = Object.entries(given).find(([name, value]) => value !== undefined && !known.includes(name)) ?? []
-  expect(
-    unknown === undefined,
-    `unknown field "${unknown}"${where && ` in ${where}`}; expected ${documented.join(", ")}`,
-  )
+  const names = documented.join(", ")
+  const [noun, expected] = kind === "server" ? ["option", names.replace(/, (?=\w+$)/, " or ")] : ["field", names]
+  expect(unknown === undefined, `unknown ${noun} "${unknown}"${where && ` in ${where}`}; expected ${expected}`)
 }
 
 const isJson = Schema.is(Schema.Json)

@@ -200,3 +200,12 @@ export const inheritable = <C extends abstract new (...args: never[]) => object>
       return self
     },
   })
+
+/** Allows functions of a forbidden module that only compute a result. */
+export const allowed = <M>(module: M, ...names: readonly (keyof M & string)[]): Record<string, unknown> =>
+  Object.fromEntries(
+    names.map((name) => [
+      name,
+      (...args: unknown[]) => outsideSandbox(() => Reflect.apply(module[name] as () => unknown, module, args)),
+    ]),
+  )

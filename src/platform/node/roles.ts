@@ -8,7 +8,7 @@ import * as Record from "effect/Record"
 import type { DefinitionCheck, Designs, NodeContext, NodeSpec, System } from "#simulator/kit"
 import { isAddress } from "#simulator/world"
 import { isLoopback } from "../addresses.ts"
-import { expectKnownFields } from "./mistakes.ts"
+import { expectKnownFields, fieldNames } from "./mistakes.ts"
 import { loopback } from "./os.ts"
 import { mainOf, type ProcessSettings, type ProgramContext, runServer, type UserProgram } from "./programs.ts"
 import type { Deployment } from "./project-files.ts"
@@ -41,23 +41,16 @@ export interface NodeRole<Context, Count> extends ProcessSettings<Context> {
   readonly crashes?: boolean
 }
 
-const roleFields = [
-  "program",
-  "count",
-  "env",
-  "args",
-  "hosts",
-  "ready",
-  "gracePeriod",
-  "restart",
-  "crashes",
-] satisfies readonly (keyof NodeRole<never, never>)[]
+// biome-ignore format: a list of names
+const roleFields = fieldNames<NodeRole<never, never>>({
+  program: 1, count: 1, env: 1, args: 1, hosts: 1, ready: 1, gracePeriod: 1, restart: 1, crashes: 1,
+})
 
 const defaultGraceMillis = 10_000
 /** The world's grace period is this much longer, which leaves time to close the connections of a killed process. */
 const closeMillis = 10
 
-/** Translates a role that runs programs: `role` is for `defineSystem`, and `lifecycle` completes each node. Paths are relative to `folder`. */
+/** Translates a role that runs programs: `role` is for `defineSystem`, and `ofNode` completes each node. Paths are relative to `folder`. */
 export const programRole = (
   name: string,
   given: unknown,
@@ -89,7 +82,7 @@ export const programRole = (
   )
   const graceMillis = millisOf(gracePeriod, `nodes.${name}.gracePeriod`)
   const isPattern = ready === undefined || isRegExp(ready)
-  const lifecycle: Pick<NodeSpec, "ready" | "gracePeriod"> = {
+  const ofNode: Pick<NodeSpec, "ready" | "gracePeriod"> = {
     ready: isPattern
       ? ready && new RegExp(ready)
       : Math.round(1000 * millisOf(ready, `nodes.${name}.ready, if it is not a RegExp,`)),
@@ -101,7 +94,7 @@ export const programRole = (
     program: (node: NodeContext<string, Designs, string>) =>
       runServer(deployment, mains, { env, args }, graceMillis, node),
   }
-  return { role, lifecycle }
+  return { role, ofNode }
 }
 
 /** The host names of each role, in lower case. */

@@ -8,8 +8,7 @@ import { Duplex, PassThrough } from "node:stream"
 import tty from "node:tty"
 import { promisify } from "node:util"
 import { notSimulated, refuse } from "#simulator/world"
-import { allowed } from "./net.ts"
-import { callbackIn } from "./os.ts"
+import { allowed, callbackIn } from "./os.ts"
 
 /** A process, thread, port or session that has nothing to stop or to configure. */
 class Handle extends EventEmitter {}

@@ -5,8 +5,10 @@
 import net from "node:net"
 import tls from "node:tls"
 import { notSimulated } from "#simulator/world"
-import { allowed, endpointOf, type ListeningServer, listening, Socket, type SocketOptions } from "./net.ts"
-import { callable, callbackIn } from "./os.ts"
+import { endpointOf } from "./net-endpoints.ts"
+import { type ListeningServer, listening } from "./net-server.ts"
+import { Socket, type SocketOptions } from "./net-socket.ts"
+import { allowed, callable, callbackIn } from "./os.ts"
 
 type TlsOptions = SocketOptions & Pick<tls.TLSSocketOptions, "isServer" | "requestCert" | "ALPNProtocols">
 
