@@ -1,6 +1,6 @@
 /**
- * Runs command lines inside the test's process, and captures their output and exit code. A new process costs 1 to 2 CPU seconds before it
- * does anything, so start one only to test what needs it: signals, pipes, exit, a run that hangs, or state that leaks between runs.
+ * Runs command lines inside the test's process, and captures their output and exit code. A new process is slow to
+ * start, so start one only to test what needs it: signals, pipes, exit, a run that hangs, or state that leaks between runs.
  */
 import * as Console from "effect/Console"
 import * as Effect from "effect/Effect"

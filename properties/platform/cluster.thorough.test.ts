@@ -16,7 +16,7 @@ describe.skipIf(findPostgres() === undefined)("the cluster demo", () => {
   })
 
   it("fails a search without the lock, and passes one with it", async () => {
-    // A run takes 2 s or more. The same runs must fail without the lock, so they are enough to test it.
+    // Runs are slow. The same runs must fail without the lock, so they are enough to test it.
     const search = { seed: 2, numRuns: 42 }
     await breaks(storm, { design: { fence: "max-token" }, invariant: "one-runner-at-a-time", ...search })
     await holds(storm, search)

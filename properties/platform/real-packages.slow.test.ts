@@ -200,7 +200,7 @@ describe.skipIf(!hasRedis || findPostgres() === undefined)("the bookshop", () =>
       expect(Object.values(fixed)).not.toContain("violated")
     })
 
-    // A run takes over 1 CPU second, so the seed is fixed, and shrinking stops as soon as the input is small.
+    // Runs are slow, so the seed is fixed, and shrinking stops as soon as the input is small.
     if (isThorough)
       it("has a flaw that the search finds and shrinks", () =>
         outsidePromises(() => {

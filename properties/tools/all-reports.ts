@@ -4,7 +4,7 @@
  *     npm run generate -- reports FOLDER [--seed 1] [--only PATTERN]
  *
  * `run-*.txt` are the scripts that fail, and `shake-*.txt` the searches in the READMEs' tables of designs. `--only` selects files by name.
- * The searches take about 10 CPU minutes. Their shrunk inputs are kept in FOLDER/found, so a second pass only builds the reports.
+ * The searches are slow, so their shrunk inputs are kept in FOLDER/found, and a second pass only builds the reports.
  */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"

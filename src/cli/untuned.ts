@@ -53,7 +53,7 @@ const refuseValues = (scenario: Scenario, values: readonly Changed[], { name, be
   )
 }
 
-/** How many events of the script `refuseUntuned` runs by default. They take about 1 s. */
+/** How many events of the script `refuseUntuned` runs by default. */
 const defaultCheckedEvents = 300_000
 
 /** The scenario's script under the default design, or under its own design if that is expected to hold. */

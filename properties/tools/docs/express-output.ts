@@ -1,4 +1,4 @@
-/** The report that the Express tutorial shows. It comes from the tutorial's own command, which takes about 40 CPU seconds. */
+/** The report that the Express tutorial shows. It comes from the tutorial's own command. */
 import { spawnSync } from "node:child_process"
 import { cpSync, mkdtempSync, rmSync } from "node:fs"
 import { join } from "node:path"

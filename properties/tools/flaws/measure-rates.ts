@@ -1,6 +1,6 @@
 /**
- * Measures the hits per 100 runs of each hard bug, and compares them with rates.tsv. It takes about 15 CPU minutes, and needs Postgres,
- * Redis and the npm registry.
+ * Measures the hits per 100 runs of each hard bug, and compares them with rates.tsv. It needs Postgres, Redis
+ * and the npm registry.
  *
  *     npm run flaws -- [--match REGEXP] [--jobs N] [--write]
  *

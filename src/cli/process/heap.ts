@@ -2,7 +2,7 @@
 import { setFlagsFromString } from "node:v8"
 import { runInNewContext } from "node:vm"
 
-/** Makes V8 collect garbage sooner, which costs about 10 % more time. By default the heap grows to 3× the live data. */
+/** Makes V8 collect garbage sooner, which trades a little time for memory. By default the heap grows to 3× the live data. */
 export const collectGarbageSooner = (): void => {
   setFlagsFromString("--semi-space-growth-factor=1")
   setFlagsFromString("--heap-growing-percent=50")

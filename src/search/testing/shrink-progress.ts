@@ -12,7 +12,7 @@ const [quietMillis, progressMillis] = [3000, 15_000]
 
 const advice = [
   "Times in steps of 50 ms usually shrink faster, and endOnFailure: true skips shrinking.",
-  `See "Slow shrinking" in Snowglobe's demos/guide/property-based-testing.md.`,
+  `See "Slow shrinking" in Snowglobe's demos/guide/writing-properties.md.`,
 ]
 
 const sizeOf = ({ input: { operations, faults } }: RunResult): string =>

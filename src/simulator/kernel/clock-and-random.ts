@@ -81,7 +81,7 @@ export class NodeClock implements Clock.Clock {
       const { timeline } = this.#process.simulation
       const cause = causeOf(Fiber.getCurrent())
       const timer = this.#process.setTimer(millis, wake, { cause, resume } satisfies Sleeper)
-      // A finalizer makes a sleep 20 % slower, so short sleeps have none. If one is interrupted, its timer fires without effect.
+      // A finalizer makes a sleep slower, so short sleeps have none. If one is interrupted, its timer fires without effect.
       if (millis < longSleepMillis) return
       const seq = timer.seq
       return Effect.sync(() => timeline.cancel(timer, seq))

@@ -7,7 +7,7 @@ import type { Scenario } from "./scenario/scenario.ts"
 
 /**
  * The cost of one event of a scenario, relative to an event of an Effect node. Every budget for optional work is in that unit.
- * An event of a plain Node program or a real server takes about 1 ms. The costs are fixed and not measured, so that a seed gives the same
+ * An event of a plain Node program or a real server costs far more. The costs are fixed and not measured, so that a seed gives the same
  * counterexample and the same report on every machine.
  */
 export const eventCostOf = (scenario: Scenario): number =>
