@@ -1,6 +1,17 @@
 /** The explanation cards of the cluster's scenarios. Times are in seconds. */
 import { facts, plural, responses } from "#simulator/kit"
-import { type CardSpec, chart, type LayerSpec, lanes, mark, prose, type Recording, sequence } from "#simulator/run"
+import {
+  type CardSpec,
+  chart,
+  firstFaultOf,
+  type LayerSpec,
+  lanes,
+  mark,
+  prose,
+  type Recording,
+  required,
+  sequence,
+} from "#simulator/run"
 import { GeoDns } from "#systems/geodns"
 import { Cqrs } from "#systems/projection"
 import { Queue, StateChanged } from "#systems/queue"
@@ -12,15 +23,8 @@ import { confirmations, savedPages, viewResets } from "../invariants/ledger.ts"
 
 const kleppmann = "Kleppmann, Designing Data-Intensive Applications (2017)"
 
-const required = <A>(value: A | undefined, what: string): A => {
-  if (value === undefined) throw new Error(`The run has no ${what}.`)
-  return value
-}
-
 /** The region that is nearest to a customer such as c4. */
 const regionOfCustomer = (customer: string): string => regionAt(Number(customer.slice(1)) - 1)
-
-const faultOf = (run: Recording) => required(run.bands()[0], "fault")
 
 /** The duration of the slowest order and of the median one, in milliseconds. */
 const latenciesOf = (run: Recording) => {
@@ -70,7 +74,7 @@ export const regionLost: CardSpec = {
   change: "ttl=200",
   views: (run) => {
     const frame = { to: run.recoveryAt, bands: run.bands("us-east is down") }
-    const pins = { 1: run.first(markedDown).at, 2: resumedAt(run), 3: faultOf(run).to + 1 }
+    const pins = { 1: run.first(markedDown).at, 2: resumedAt(run), 3: firstFaultOf(run).to + 1 }
     return [
       chart({ title: "time to confirm an order, in ms", ...frame, every: 0.5, pins }, orderLatency(run)),
       chart({ title: "confirmed orders, and the view of us-east", ...frame }, ...ordersIn(run, "p1")),
@@ -81,7 +85,7 @@ export const regionLost: CardSpec = {
     return {
       answer: prose`No. All ${run.events(confirmations).length} confirmed orders reach all 3 views.`,
       steps: [
-        prose`DNS marks us-east as down after ${run.first(markedDown).at - faultOf(run).from} s.`,
+        prose`DNS marks us-east as down after ${run.first(markedDown).at - firstFaultOf(run).from} s.`,
         prose`Without us-east, retries succeed within ${latenciesOf(run).slowest / 1000} s.`,
         "us-east is back, with a backlog for its view.",
       ],
@@ -122,8 +126,8 @@ export const lostOrder: CardSpec = {
         run,
         {
           actors,
-          from: faultOf(run).from - 1,
-          to: faultOf(run).from + 3,
+          from: firstFaultOf(run).from - 1,
+          to: firstFaultOf(run).from + 3,
           bands: run.bands(({ target }) => `${target} is down`),
         },
         facts(Ring.Stored).map(({ key, version }) => (key === id && version.lsn === 1 ? `commits ${id}` : undefined)),
@@ -147,7 +151,7 @@ export const lostOrder: CardSpec = {
         `${regionOf(election.node)} takes over the shard without ${id}.`,
       ],
       // The order is lost only once a majority follows the new primary.
-      times: { 1: faultOf(run).from, 2: violation === undefined ? election.at : violation.at / 1_000_000 },
+      times: { 1: firstFaultOf(run).from, 2: violation === undefined ? election.at : violation.at / 1_000_000 },
       why: `The log entry was only in the lost region, and the customer does not retry.${onPage}`,
       fix: "Confirm an order only when a quorum (2 of 3 regions) has it. Until then, the customer retries.",
       // The board compares only the orders before the fault, so its medians differ.
@@ -308,7 +312,7 @@ export const deadLetter: CardSpec = {
       title: "confirmed orders",
       to: problem.end,
       bands: run.bands("deliveries are lost"),
-      pins: { 1: at, 2: faultOf(run).to + 2 },
+      pins: { 1: at, 2: firstFaultOf(run).to + 2 },
     }
     return [chart(frame, ...ordersIn(run, value.group))]
   },
@@ -339,7 +343,7 @@ const isStale = (run: Recording, { client, from, outcome }: Page): boolean => {
 
 /** A lane for each customer, with the outcome of each page that is opened before the fault ends. The first failure is step 2. */
 const pageLanes = (run: Recording) => {
-  const pages = pagesOf(run).filter(({ from }) => from < faultOf(run).to)
+  const pages = pagesOf(run).filter(({ from }) => from < firstFaultOf(run).to)
   const firstFailed = pages.find(({ outcome }) => outcome._tag !== "ok")
   const spansOfPage = (page: Page) => {
     const { from, to, outcome } = page
@@ -397,7 +401,7 @@ export const boundedQueue: CardSpec = {
 
 /** The calls of one type that began while the run's fault lasted, and those of them that failed. */
 const duringFault = <Tag extends "order" | "look">(run: Recording, call: Tag) => {
-  const { from, to } = faultOf(run)
+  const { from, to } = firstFaultOf(run)
   const all = run.operations(Calls, call).filter((each) => each.from >= from && each.from < to)
   return { all, failed: all.filter(({ outcome }) => outcome._tag !== "ok") }
 }
@@ -450,7 +454,7 @@ export const cutLink: CardSpec = {
   views: (run, { problem }) => {
     const frame = { to: problem.recoveryAt, bands: run.bands("the link is cut") }
     const stuck = required(
-      problem.events(facts(Ring.Stored)).find(({ node, at }) => node === "s1a" && at > faultOf(problem).from),
+      problem.events(facts(Ring.Stored)).find(({ node, at }) => node === "s1a" && at > firstFaultOf(problem).from),
       "order on s1",
     )
     return [

@@ -1,6 +1,16 @@
 /** The explanation cards of the `backup` scenarios. */
 import { facts, responses, stored } from "#simulator/kit"
-import { type CardSpec, chart, lanes, mark, prose, type Recording, spansOf } from "#simulator/run"
+import {
+  type CardSpec,
+  chart,
+  firstFaultOf,
+  lanes,
+  mark,
+  prose,
+  type Recording,
+  required,
+  spansOf,
+} from "#simulator/run"
 import {
   Archive,
   BackupFinished,
@@ -95,7 +105,7 @@ export const missingSegment: CardSpec = {
   },
   text: (problem, fix) => {
     const { at, commits, lost } = firstRestoreOf(problem)
-    const [outage] = fix.bands()
+    const outage = firstFaultOf(fix)
     const deleted = commits.filter(({ isArchived }) => !isArchived)
     return {
       answer: prose`All since hour ${Math.round(lost[0]?.at ?? at)}.`,
@@ -107,7 +117,7 @@ export const missingSegment: CardSpec = {
       times: { 1: (deleted.at(-1)?.at ?? at) + 1, 2: at },
       why: "A restore replays the log in order, so all log after a gap is useless until the next base backup.",
       fix: prose`Delete a log segment only after the archive has acknowledged it. The restore loses ${firstRestoreOf(fix).lost.length} transactions.`,
-      price: prose`The primary keeps ${(outage?.to ?? 0) - (outage?.from ?? 0)} hours of log here. A long outage can fill its disk.`,
+      price: prose`The primary keeps ${outage.to - outage.from} hours of log here. A long outage can fill its disk.`,
     }
   },
   read: "Gray and Reuter, Transaction Processing: Concepts and Techniques (1993)",
@@ -173,7 +183,7 @@ const transactionsLost = (run: Recording) =>
 
 /** When the archive is corrupted, when the primary loses its disk, and when it serves again. */
 const incidentOf = (run: Recording) => {
-  const [corrupted = 0, wiped = 0] = run.bands().map(({ from }) => from)
+  const [corrupted, wiped] = [firstFaultOf(run).from, required(run.bands()[1], "second fault").from]
   return { corrupted, wiped, restored: run.first(facts(PrimaryStarted), wiped).at }
 }
 

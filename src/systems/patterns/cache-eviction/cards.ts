@@ -1,6 +1,6 @@
 /** The explanation cards of the `cache-eviction` scenarios. */
 import { calls, facts, merge, starts, successes } from "#simulator/kit"
-import { type CardSpec, chart, logs, mark, prose, type Recording, type Sample } from "#simulator/run"
+import { type CardSpec, chart, logs, mark, prose, type Recording, required, type Sample } from "#simulator/run"
 import { Lookups, Site } from "./nodes.ts"
 
 /** The number of popular and of other entries after each request. The popular keys are the lowest ones that would fit. */
@@ -114,7 +114,9 @@ export const lruThrashing: CardSpec = {
       "The next pass needs those keys, and misses.",
       "Each miss evicts a key that is needed soon.",
     ],
-    times: Object.fromEntries([1, 2, 3].map((step) => [step, problem.operations(Site, "scan")[step - 1]?.to ?? 0])),
+    times: Object.fromEntries(
+      [1, 2, 3].map((step) => [step, required(problem.operations(Site, "scan")[step - 1], `scan ${step}`).to]),
+    ),
     why: "In a loop, the least recently used (LRU) key is the cached key that will be needed first.",
     fix: prose`A key replaces another only if it is read more often. The cached keys stay, and ${fix.metric("hit rate of scans")} % of reads hit.`,
     price: prose`The cache counts all reads, and the ${fix.parameter("keys") - fix.parameter("room")} keys that do not fit still miss.`,

@@ -1,14 +1,9 @@
 /** The explanation cards of the `monitoring` scenarios. */
 import { facts, requests, responses, successes } from "#simulator/kit"
-import { type CardSpec, chart, lanes, logs, mark, prose, type Recording, type Tone } from "#simulator/run"
+import { type CardSpec, chart, lanes, logs, mark, prose, type Recording, required, type Tone } from "#simulator/run"
 import { Alerted, alertIntervals, cpuLimit, type LogLine, lineId, Monitoring, RequestTimed } from "./collector.ts"
 import { deliveredReports, logs as logResponses, serverOf } from "./invariants.ts"
 import { Server } from "./server.ts"
-
-const required = <A>(value: A | undefined, what: string): A => {
-  if (value === undefined) throw new Error(`The run has no ${what}.`)
-  return value
-}
 
 const logOf = (run: Recording) => run.last(logResponses).value.lines
 
@@ -138,7 +133,12 @@ export const clockSkew: CardSpec = {
         prose`${callee}'s later line is dated ${lead} ms earlier.`,
         "The sorted log shows the callee first.",
       ],
-      times: { 3: problem.operations(Monitoring, "order").find(({ id }) => id === request)?.to ?? 0 },
+      times: {
+        3: required(
+          problem.operations(Monitoring, "order").find(({ id }) => id === request),
+          "such order",
+        ).to,
+      },
       why: "The two clocks differ by more than the call takes, so their timestamps cannot order it.",
       fix: prose`Messages carry a counter, and each line raises it. ${fix.metric("lines before their cause")} lines precede their cause.`,
       price: "Counters give no durations, and put unrelated lines in an arbitrary order.",

@@ -21,6 +21,7 @@ import {
   mark,
   prose,
   type Recording,
+  required,
   type SequenceRow,
   sequence,
   spansOf,
@@ -192,7 +193,10 @@ export const leaderAcks: CardSpec = {
       answer: `No. The failover loses ${count}.`,
       steps: [`Partitioned, broker1 acknowledges ${lost}.`, `The controller elects ${leader}.`, outcome],
       times: {
-        1: failoverOf(problem).appends.findLast(({ outcome, to }) => outcome._tag === "ok" && to < election)?.to ?? 0,
+        1: required(
+          failoverOf(problem).appends.findLast(({ outcome, to }) => outcome._tag === "ok" && to < election),
+          "acknowledged append before the election",
+        ).to,
         2: election,
       },
       why: "Only the entries below the leader's high watermark are on all in-sync replicas. The leader acknowledged entries above it.",

@@ -1,6 +1,17 @@
 /** The explanation cards of the `queue` scenarios. */
 import { appended, calls, type Events, exits, facts, responses, returns, sentRequests, successes } from "#simulator/kit"
-import { type CardSpec, chart, lanes, logs, mark, prose, type Recording, sequence } from "#simulator/run"
+import {
+  type CardSpec,
+  chart,
+  firstFaultOf,
+  lanes,
+  logs,
+  mark,
+  prose,
+  type Recording,
+  required,
+  sequence,
+} from "#simulator/run"
 import { Appended, Elected } from "#systems/replication"
 import {
   AttemptFailed,
@@ -276,7 +287,10 @@ export const competingConsumers: CardSpec = {
     return {
       answer: prose`Only ${perOrder(problem)}.`,
       steps: ["The broker b1 puts each order into one queue.", "Only one of w1, w2, w3 and w4 gets each order."],
-      times: { 1: problem.operations(ProducerApi)[0]?.to ?? 0, 2: problem.events(appended(Effects))[3]?.at ?? 0 },
+      times: {
+        1: required(problem.operations(ProducerApi)[0], "call").to,
+        2: required(problem.events(appended(Effects))[3], "fourth effect").at,
+      },
       why: "The consumers of a queue compete: each message goes to one of them. That shares work among the workers of one service, but cannot inform several services.",
       fix: prose`Copy each message into one queue for each service (fan-out). Every order reaches ${perOrder(fix)} services.`,
       price: prose`The broker makes ${fix.metric("tries")} deliveries instead of ${problem.metric("tries")}, and tracks an ack for each.`,
@@ -411,8 +425,8 @@ export const directCall: CardSpec = {
   },
   text: (problem, fix) => {
     const during = (run: Recording) => {
-      const [outage] = run.bands()
-      return run.events(successes(ProducerApi)).filter(({ at }) => outage && at > outage.from && at < outage.to).length
+      const outage = firstFaultOf(run)
+      return run.events(successes(ProducerApi)).filter(({ at }) => at > outage.from && at < outage.to).length
     }
     const failed = problem.operations(ProducerApi).filter(({ outcome }) => outcome._tag !== "ok")
     return {

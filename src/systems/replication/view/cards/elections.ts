@@ -1,9 +1,10 @@
 /** The cards of the scenarios about pre-vote and check-quorum. */
 import { deliveries, facts, faults, sends } from "#simulator/kit"
-import { type CardSpec, lanes, mark, prose, type Recording, spansOf } from "#simulator/run"
+import { type CardSpec, firstFaultOf, lanes, mark, prose, type Recording, spansOf } from "#simulator/run"
 import { Elected } from "../../algorithm/facts.ts"
 import { Calls, epochOf } from "../../algorithm/messages.ts"
-import { roleLanes, slowestWrite } from "./basics.ts"
+import { slowestWrite } from "./failover.ts"
+import { roleLanes } from "./roles-and-logs.ts"
 
 /** A write that takes more milliseconds than this is drawn as an outage. */
 const outageMillis = 100
@@ -22,7 +23,7 @@ const writesLane = (run: Recording, step?: number) => {
 
 const epochsOfN3 = sends.map(({ message }, { node }) => (node === "n3" && epochOf(message)) || undefined)
 /** The epoch that n3 has reached when it returns. */
-const isolatedEpoch = (run: Recording): number => run.last(epochsOfN3, run.bands()[0]?.to).value
+const isolatedEpoch = (run: Recording): number => run.last(epochsOfN3, firstFaultOf(run).to).value
 const laterEpochsAtN1 = deliveries.filter(({ message }, { node }) => node === "n1" && epochOf(message) > 1)
 
 export const disruptiveFollower: CardSpec = {
@@ -73,7 +74,7 @@ export const oneWayLinks: CardSpec = {
   headings: ["Keep sending heartbeats", "Step down without a majority"],
   prefer: "guard=both",
   views: (run) => {
-    const [{ from, to } = { from: 0, to: 0 }] = run.bands()
+    const { from, to } = firstFaultOf(run)
     const net = [{ from, to, label: mark("no reply reaches n1", "warn", 1) }]
     const roles = roleLanes(run, { n1: 2 })
     return [
@@ -81,7 +82,7 @@ export const oneWayLinks: CardSpec = {
     ]
   },
   text: (problem, fix) => {
-    const [{ from, to } = { from: 0, to: 0 }] = problem.bands()
+    const { from, to } = firstFaultOf(problem)
     const successor = fix.first(facts(Elected), fix.first(faults).at)
     return {
       answer: prose`No. Writes stop for the whole ${to - from} s.`,

@@ -3,7 +3,7 @@ import { facts, successes } from "#simulator/kit"
 import { type CardSpec, mark, prose, type Recording } from "#simulator/run"
 import { Elected, Truncated } from "../../algorithm/facts.ts"
 import { Calls } from "../../algorithm/messages.ts"
-import { logsWithEpochs } from "./basics.ts"
+import { logsWithEpochs } from "./roles-and-logs.ts"
 
 /** The first acknowledgement, which is that of w1, and the elections before and after it. */
 const stagesOf = (run: Recording) => {

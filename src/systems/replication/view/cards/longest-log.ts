@@ -3,7 +3,7 @@ import { facts, successes } from "#simulator/kit"
 import { type CardSpec, mark, prose, type Recording } from "#simulator/run"
 import { Appended, Elected, Truncated } from "../../algorithm/facts.ts"
 import { Calls } from "../../algorithm/messages.ts"
-import { logsWithEpochs } from "./basics.ts"
+import { logsWithEpochs } from "./roles-and-logs.ts"
 
 /** The write that n1 misses while it is partitioned. */
 const missed = "w5"

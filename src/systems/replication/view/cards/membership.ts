@@ -1,11 +1,21 @@
 /** The cards of the scenarios about membership change. */
 import { facts, faults } from "#simulator/kit"
-import { type CardSpec, lanes, logs, mark, prose, type Recording, spansOf } from "#simulator/run"
+import {
+  type CardSpec,
+  firstFaultOf,
+  lanes,
+  logs,
+  mark,
+  prose,
+  type Recording,
+  required,
+  spansOf,
+} from "#simulator/run"
 import { membersIn } from "../../algorithm/config.ts"
 import { Appended, Elected, type EntryId, Truncated } from "../../algorithm/facts.ts"
 import { AllCalls, Calls } from "../../algorithm/messages.ts"
 import { majorityOf } from "../../algorithm/raft.ts"
-import { entry, logsAt, replicasOf, roleLanes } from "./basics.ts"
+import { entry, logsAt, replicasOf, roleLanes } from "./roles-and-logs.ts"
 
 /** Formats members by their numbers, as "{1,2,4}". */
 const formatMembers = (members: readonly string[]): string => `{${members.join().replaceAll("n", "")}}`
@@ -50,7 +60,7 @@ export const twoMajorities: CardSpec = {
   hook: "the old and the new majority do not overlap",
   headings: ["Switch all members at once", "Change 1 member at a time"],
   prefer: "change=one-at-a-time",
-  views: (run) => [divergedLogs(run, (run.bands()[0]?.to ?? 0) - 0.01, replicasOf(run), { n1: 1, n2: 2, n4: 3 })],
+  views: (run) => [divergedLogs(run, firstFaultOf(run).to - 0.01, replicasOf(run), { n1: 1, n2: 2, n4: 3 })],
   text: (problem) => ({
     answer: "No. An acknowledged write is lost.",
     steps: [
@@ -58,7 +68,10 @@ export const twoMajorities: CardSpec = {
       "n1 and n2 are 2 of 3, and acknowledge a write.",
       `The others are 3 of 5, and elect ${problem.last(facts(Elected)).node} without it.`,
     ],
-    times: { 1: problem.last(configurationsOfN1, problem.last(facts(Elected)).at).at, 2: lastWrite(problem)?.to ?? 0 },
+    times: {
+      1: problem.last(configurationsOfN1, problem.last(facts(Elected)).at).at,
+      2: required(lastWrite(problem), "write").to,
+    },
     why: "Nodes learn of a change at different times. Until all have, a majority of the old members and one of the new need not overlap.",
     fix: "Remove 1 node first. 3 of 4 always overlaps 3 of 5, so n1 and n2 alone cannot commit, and acknowledge nothing.",
     price: "Each added or removed node needs its own entry, and a majority to commit it.",
