@@ -16,7 +16,7 @@ export const portOf = (given: unknown, min = 0): number => {
   throw nodeError("ERR_SOCKET_BAD_PORT", `Port should be >= ${min} and < 65536. Received ${given}.`, RangeError)
 }
 
-export type Endpoint = Partial<
+export type EndpointOptions = Partial<
   Omit<net.TcpNetConnectOpts, "family"> & {
     family: number | string
     path: string
@@ -27,11 +27,11 @@ export type Endpoint = Partial<
 >
 
 /** Reads the arguments of `connect` and `listen`, which are `(options)`, `(port, host)` or `(path)`. */
-export const endpointOf = ([first, host]: readonly unknown[]): Endpoint => {
+export const endpointOf = ([first, host]: readonly unknown[]): EndpointOptions => {
   if (typeof first === "function") return {}
   const isPath = typeof first === "string" && Number.isNaN(Number(first))
   const given = isPath ? { path: first } : { port: first, host: typeof host === "string" ? host : undefined }
-  return (typeof first === "object" && first !== null ? first : given) as Endpoint
+  return (typeof first === "object" && first !== null ? first : given) as EndpointOptions
 }
 
 export const noUnixSocket = () => notSimulated("a Unix domain socket", "use a TCP port")

@@ -10,7 +10,7 @@ import { notSimulated, random } from "#simulator/world"
 import { networkError, type TcpEndpoint } from "../tcp.ts"
 import {
   addressInfo,
-  type Endpoint,
+  type EndpointOptions,
   endpointOf,
   endsOf,
   noDescriptor,
@@ -128,7 +128,7 @@ export class Socket extends inheritable(Duplex) {
   }
 
   /** Finds the addresses to try. As in Node, that is only the first one if the program has chosen a family or a local address. */
-  #lookUp(host: string, endpoint: Endpoint, done: (addresses: readonly string[]) => void): void {
+  #lookUp(host: string, endpoint: EndpointOptions, done: (addresses: readonly string[]) => void): void {
     if (familyOf(host) !== 0) return void done([host])
     const { lookup, localAddress, autoSelectFamily } = endpoint
     const family = [4, 6].find((each) => endpoint.family === each || endpoint.family === `IPv${each}`)
@@ -158,7 +158,7 @@ export class Socket extends inheritable(Duplex) {
     host: string,
     port: number,
     addresses: readonly string[],
-    endpoint: Endpoint,
+    endpoint: EndpointOptions,
   ): Effect.Effect<TcpEndpoint, Error> {
     const last = addresses.at(-1)
     if (last === undefined) return Effect.fail(networkError("getaddrinfo", "ENOTFOUND", host))
