@@ -138,8 +138,8 @@ const uncheckedEventsOf = (
     ),
   facts: (name) => {
     factNames.add(name)
-    const { kinds, to, facts: tags } = facts(RecordedValue).map((fact) => (fact.name === name ? fact.value : undefined))
-    return events(kinds, to, tags, name)
+    const { topics, to } = facts(RecordedValue).map((fact) => (fact.name === name ? fact.value : undefined))
+    return events(topics, to, name)
   },
   atEnd: (description, check, options) => {
     const failure = (cause: unknown) => ({ reason: failureOf(cause).reason, cause })

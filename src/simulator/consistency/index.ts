@@ -19,6 +19,7 @@ export type {
   Invariant,
   InvariantKind,
   SafetyMargin,
+  Topic,
   Verdict,
   Violation,
   ViolationDetails,

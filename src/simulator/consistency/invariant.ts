@@ -78,12 +78,16 @@ export interface SafetyMargin {
  */
 export type AwaitedKind = "evidence" | "recent work" | "first completion"
 
+/** The trace entries of one kind. With a `tag`, it has only the facts or the messages with that tag. */
+export interface Topic<K extends Kind = Kind> {
+  readonly kind: K
+  readonly tag?: string | undefined
+}
+
 /** The checker of one invariant, for one run. */
 export interface Checker {
-  /** The kinds of trace entries that the checker receives. Default: all. */
-  readonly kinds?: readonly Kind[]
-  /** The tags of the facts that the checker receives. Default: all. */
-  readonly facts?: readonly string[] | undefined
+  /** The trace entries that the checker receives. Default: all. */
+  readonly topics?: readonly Topic[] | undefined
   /**
    * Receives one trace entry of the checked system, or a global entry (node -1). Returns the violation that the entry
    * reveals, if any.

@@ -90,7 +90,7 @@ export interface StateFact {
   /** Whether the state is visible but unsynced, so that a power loss would lose it. */
   readonly isAtRisk?: true
 }
-const stateTag = "~holds"
+export const stateTag = "~holds"
 
 export const isStateFact = (fact: unknown): fact is StateFact => (fact as StateFact | null)?._tag === stateTag
 

@@ -11,7 +11,7 @@ import type * as Schema from "effect/Schema"
 import * as Scope from "effect/Scope"
 import { Is, Kind, Network } from "#simulator/world"
 import { DefinitionError } from "../define/errors.ts"
-import { isStateFact, nameOf } from "../display/node-state.ts"
+import { isStateFact, nameOf, stateTag } from "../display/node-state.ts"
 import { type Events, events, type TraceCursor } from "../invariants/event-streams.ts"
 import { type WireCodec, wireCodecOf } from "../rpc/codecs.ts"
 import { belongsTo, declarationsAt, noteUse } from "../shared-names.ts"
@@ -107,7 +107,7 @@ export const stored = Is.guard("stored", { storage: Is.having("a Storage.durable
   <Key, Value>({ file }: Storage<unknown, Key, Value>): Events<StoredValue<Key, Value>> => {
     const { path, wire } = file
     const name = nameOf(path)
-    return events([Kind.fact], (emit) => ({ value: fact }, cursor) => {
+    return events([{ kind: Kind.fact, tag: stateTag }], (emit) => ({ value: fact }, cursor) => {
       if (!isStateFact(fact) || fact.name !== name || fact.durable === undefined || fact.durable === "deleted") return
       const restored = fact.durable === "found"
       const isOwn = belongsTo(fact, file, cursor.at.node)

@@ -5,7 +5,7 @@ import * as Effect from "effect/Effect"
 import type * as Schema from "effect/Schema"
 import * as Semaphore from "effect/Semaphore"
 import { Is, Kind, Network } from "#simulator/world"
-import { type EmitState, isStateFact, nameOf, stateEmitter } from "../display/node-state.ts"
+import { type EmitState, isStateFact, nameOf, stateEmitter, stateTag } from "../display/node-state.ts"
 import { type Events, events, type TraceCursor } from "../invariants/event-streams.ts"
 import { type Snapshot, snapshotOf } from "../rpc/plain-data.ts"
 import { belongsTo, declarationsAt, noteUse } from "../shared-names.ts"
@@ -136,7 +136,7 @@ export const memoryChanges = Is.guard("memoryChanges", { table: Is.having("a Sto
     readonly key: Key
     readonly value: Snapshot<Shown> | undefined
   }> =>
-    events([Kind.fact], (emit) => ({ value: fact }, cursor) => {
+    events([{ kind: Kind.fact, tag: stateTag }], (emit) => ({ value: fact }, cursor) => {
       if (!isStateFact(fact) || fact.name !== shows.name || fact.of !== "rows" || fact.durable !== undefined) return
       if (belongsTo(fact, shows, cursor.at.node) === false) return warnOfTwin(shows, fact, cursor)
       for (const [key, value] of fact.things)
