@@ -6,7 +6,7 @@
  */
 import { isObject } from "effect/Predicate"
 import { type Entry, hashPair, hashText } from "#simulator/world"
-import { type Events, listen } from "../invariants/event-streams.ts"
+import { type Events, listen } from "../invariants/events.ts"
 import type { ClientCall, RpcCodecs } from "../rpc/codecs.ts"
 import { DefinitionError } from "./errors.ts"
 import type { CallResolver } from "./system.ts"

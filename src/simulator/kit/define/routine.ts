@@ -1,7 +1,7 @@
 /** The messages and facts that a report leaves out, so that its diagram shows the system's own layer. */
 import type * as RpcGroup from "effect/rpc/RpcGroup"
 import * as Schema from "effect/Schema"
-import { type Fact, tagOf } from "../invariants/event-streams.ts"
+import { type Fact, tagOf } from "../invariants/facts.ts"
 import { DefinitionError } from "./errors.ts"
 
 /** The Schema of a fact or a message, or an `RpcGroup` with the name of one of its requests. */

@@ -1,5 +1,5 @@
 /** What a system can declare about its use by hand, in the terminal UI. None of it affects a run. */
-import type { Events } from "../invariants/event-streams.ts"
+import type { Events } from "../invariants/events.ts"
 import type { Refused } from "../rpc/client.ts"
 
 type Values<Parameters extends string> = Readonly<Record<Parameters, number>>

@@ -1,5 +1,5 @@
 /** The half of a board that observes the trace. The other half draws its state. */
-import type { Events } from "../invariants/event-streams.ts"
+import type { Events } from "../invariants/events.ts"
 import { type BoardWatch, type ClusterState, entryOf } from "./board-model.ts"
 
 /** Whether messages can pass between two nodes in both directions. */

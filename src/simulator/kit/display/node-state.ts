@@ -5,7 +5,7 @@
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import { Facts, Network } from "#simulator/world"
-import type { Events } from "../invariants/event-streams.ts"
+import type { Events } from "../invariants/events.ts"
 import { snapshotOf } from "../rpc/plain-data.ts"
 import { withOrigin } from "../shared-names.ts"
 

@@ -3,7 +3,7 @@
 import type { Entry } from "#simulator/world"
 import { Kind } from "#simulator/world"
 import type { ClusterViewModel, NodeViewModel, ShownItem, ShownState, ViewModelContext } from "../define/system.ts"
-import { type Events, TraceCursor } from "../invariants/event-streams.ts"
+import { type Events, TraceCursor } from "../invariants/events.ts"
 import { isFailed } from "../rpc/codecs.ts"
 import { clone } from "./clone.ts"
 import { formatPlainData, type Labels } from "./labels.ts"

@@ -5,7 +5,7 @@ import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
 import { type Facts, Is, Kind, monotonicClock, Processor } from "#simulator/world"
 import { isStateFact, stateEmitter } from "../display/node-state.ts"
-import { type Events, traceEntries } from "../invariants/event-streams.ts"
+import { type Events, traceEntries } from "../invariants/events.ts"
 import { Refused } from "../rpc/client.ts"
 import { Station, type StationGroup, type StationOptions, stationShape } from "./station.ts"
 

@@ -12,7 +12,7 @@ import * as Scope from "effect/Scope"
 import { Is, Kind, Network } from "#simulator/world"
 import { DefinitionError } from "../define/errors.ts"
 import { isStateFact, nameOf, stateTag } from "../display/node-state.ts"
-import { type Events, events, type TraceCursor } from "../invariants/event-streams.ts"
+import { type Events, events, type TraceCursor } from "../invariants/events.ts"
 import { type WireCodec, wireCodecOf } from "../rpc/codecs.ts"
 import { belongsTo, declarationsAt, noteUse } from "../shared-names.ts"
 
