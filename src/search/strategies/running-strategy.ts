@@ -104,6 +104,7 @@ export const runWithStrategy = (
     if (!isDue && (run.now < alarm || run.ended || !isActive())) continue
     isDue = false
     const more = nextFaults?.(`p${nth++}`).flatMap((each) => (each.at < input.calmAt && limited(run, each)) || []) ?? []
+    if (more.length === 0) continue
     // Checking the budget is quadratic, so it leaves out the earlier faults that cannot matter.
     const earlier = run.input.faults.filter((fault) => mode === "survivable" || more.some((each) => addUp(fault, each)))
     const allowed = withinBudget(run.setup, { ...input, faults: [...earlier, ...more] }, mode)

@@ -7,29 +7,11 @@ import type * as Rpc from "effect/rpc/Rpc"
 import type * as RpcGroup from "effect/rpc/RpcGroup"
 import { callSiteHere, Is } from "#simulator/world"
 import { DefinitionError } from "../define/errors.ts"
-import type { FinalCheckContext, NodeServices } from "../define/system.ts"
+import type { NodeServices } from "../define/system.ts"
 import type { Client } from "../rpc/client.ts"
 import type { ClientCall } from "../rpc/codecs.ts"
 import type { CompletedOperation } from "./event-streams.ts"
-import { always, type InvariantSpec } from "./invariant.ts"
-
-/** One attempt of a final check. A failure with a string is a violation, and any other failure is retried. */
-type Attempt = (client: Readonly<Record<string, unknown>>) => Effect.Effect<unknown, unknown, NodeServices>
-
-/** A check that a client runs after the faults have stopped. */
-export interface FinalCheckSpec {
-  /** Called once per run, with decoded operations. Returns undefined if the run needs no check. */
-  readonly plan: (context: FinalCheckContext) => Attempt | undefined
-  /** The time limit of one attempt, and the wait before the first one, in milliseconds. */
-  readonly timeoutMillis: number
-  readonly delayMillis?: number
-  /** Whether it requires that failed calls succeed when they are repeated. */
-  readonly repeatsCalls?: boolean
-  /** Whether `delayMillis` is the time that the user allows for the recovery. */
-  readonly hasOwnDeadline?: boolean
-  /** Whether it only backs up a check that runs all the time, so that a violation usually shows before the faults stop. */
-  readonly isSecondCheck?: boolean
-}
+import { always, type FinalCheckSpec, type InvariantSpec } from "./invariant.ts"
 
 /** The failure of a final check whose result is neither a pass nor a violation. */
 export class Undecidable extends Data.TaggedError("Undecidable")<{ readonly reason: string }> {}
