@@ -32,6 +32,10 @@ const isSame = (a: PropertyDescriptor | undefined, b: PropertyDescriptor | undef
 const put = (object: object, key: Key, descriptor: PropertyDescriptor | undefined): void =>
   void (descriptor === undefined ? deleteProperty(object, key) : defineProperty(object, key, descriptor))
 
+/** Whether a property has a value that can be replaced. Some of the others are slow to read, such as the `caller` of a function. */
+const isAssignable = (descriptor: PropertyDescriptor): boolean =>
+  "value" in descriptor && (descriptor.writable === true || descriptor.configurable === true)
+
 /** The properties of a shared object, as the host has them. */
 class Snapshot {
   readonly object: Owner
@@ -53,7 +57,7 @@ class Snapshot {
     const keys = ownKeys(this.object)
     this.#count = keys.length
     this.#descriptors = new Map(keys.map((key) => [key, getOwnPropertyDescriptor(this.object, key) ?? {}]))
-    this.#keys = keys.filter((key) => this.#tracks(key) && "value" in (this.#descriptors.get(key) ?? {}))
+    this.#keys = keys.filter((key) => this.#tracks(key) && isAssignable(this.#descriptors.get(key) ?? {}))
     this.#values = this.#keys.map((key) => this.object[key])
   }
 

@@ -19,6 +19,7 @@ import {
   type Process,
   random,
   runningRuntime,
+  soon,
 } from "#simulator/world"
 import { isLoopback } from "../addresses.ts"
 import type { Connections } from "../tcp.ts"
@@ -68,7 +69,7 @@ export class OperatingSystem {
   dispatch(task: () => void): void {
     const running = this.incarnation.runtime
     this.incarnation.runtime = this.runtime
-    setImmediate(task)
+    soon(task)
     this.incarnation.runtime = running
   }
 
