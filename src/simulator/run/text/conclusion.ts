@@ -43,9 +43,22 @@ const whyUnchecked = ({ scenario: { system }, invariants }: RunResult, invariant
     : `${system.name} has no invariant of that name. If it was renamed, record the counterexample again.`
 }
 
-/** A system that serves no client violates few invariants, so a pass must mention it. */
-export const noSuccessSentence = ({ calls: { started, succeeded } }: RunResult): readonly string[] =>
-  started > 0 && succeeded === 0 ? [`No call succeeded (${started} ${started === 1 ? "was" : "were"} made).`] : []
+/**
+ * What a fixed run has not tested, which its pass must mention. A system that serves no client violates few invariants. Slower code may
+ * keep a client busy until the faults stop, after which it starts no call.
+ */
+export const callCaveatsOf = ({
+  input: { operations },
+  calls: { started, succeeded },
+}: RunResult): readonly string[] => {
+  const unstarted = operations.length - started
+  return [
+    ...(started > 0 && succeeded === 0
+      ? [`No call succeeded (${started} ${started === 1 ? "was" : "were"} made).`]
+      : []),
+    ...(unstarted > 0 ? [`${unstarted} of the input's ${plural(operations.length, "call")} never started.`] : []),
+  ]
+}
 
 const conclusion = (outcome: ReplayOutcome, clause: string, details: readonly string[]): Conclusion => ({
   outcome,
@@ -57,7 +70,7 @@ const conclusion = (outcome: ReplayOutcome, clause: string, details: readonly st
 const ofReplay = (result: RunResult, invariant: string): Conclusion => {
   if (result.verdict === "unknown")
     return conclusion("unknown", `${invariant} is unknown`, [whyIncomplete(result) ?? whyUnchecked(result, invariant)])
-  const calls = noSuccessSentence(result)
+  const calls = callCaveatsOf(result)
   return replayOutcomeOf(result, invariant) === "holds"
     ? conclusion("holds", `${invariant} holds`, ["The violation is gone.", ...calls])
     : conclusion("avoided", `${invariant} had nothing to check`, ["The violation is gone.", ...calls])
