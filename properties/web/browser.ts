@@ -29,7 +29,10 @@ interface ProtocolMessage {
   readonly id?: number
   readonly sessionId?: string
   readonly method?: string
-  readonly result?: Readonly<Record<string, string>> & { readonly result?: { readonly value?: unknown } }
+  readonly result?: Readonly<Record<string, string>> & {
+    readonly result?: { readonly value?: unknown }
+    readonly metrics?: readonly { readonly name: string; readonly value: number }[]
+  }
   readonly error?: { readonly message: string }
   readonly params?: unknown
 }
@@ -51,6 +54,8 @@ export interface Page {
   readonly reload: () => Promise<void>
   /** Closes the page, which otherwise keeps its timers until the browser ends. */
   readonly close: () => Promise<void>
+  /** The CPU time of the page's main thread so far. */
+  readonly cpuMicros: () => Promise<number>
   /** The page's exceptions, log entries and network requests so far. */
   readonly problems: () => readonly string[]
 }
@@ -201,7 +206,12 @@ export const openBrowser = async (command = chromium ?? ""): Promise<Browser> =>
       await until(`window.isOld === undefined && document.readyState === "complete"`)
     }
     const close = async () => void (await send("Target.disposeBrowserContext", { browserContextId }))
-    return { evaluate, until, resize, tap, touch, type, reload, close, problems }
+    const cpuMicros = async () => {
+      await send("Performance.enable", {}, sessionId)
+      const { metrics } = await send("Performance.getMetrics", {}, sessionId)
+      return 1e6 * (metrics?.find(({ name }) => name === "ThreadTime")?.value ?? Number.NaN)
+    }
+    return { evaluate, until, resize, tap, touch, type, reload, close, cpuMicros, problems }
   }
   return {
     open,

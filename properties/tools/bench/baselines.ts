@@ -2,8 +2,8 @@
  * The baselines that the simulator is compared with: a raw timer heap, and bare Effect.
  *
  * The raw heap is a binary heap of timers that drive plain callbacks, without fibers, nodes or a trace. It is separate from the
- * timeline of `#simulator/kernel`, so that it stays the same when that changes. Its delays are fractions, like random latencies. With integers it
- * would be 2× faster, and unlike a simulator.
+ * timeline of `#simulator/kernel`, so that it stays the same when that changes. Its delays are fractions, like random latencies. Integers would
+ * make it faster, and unlike a simulator.
  */
 import * as Clock from "effect/Clock"
 import * as Context from "effect/Context"
@@ -45,7 +45,7 @@ class Timer {
   callback: (() => void) | undefined = undefined
 }
 
-/** A binary min-heap of timers. It pools them, because allocating each one would make the baseline 50 % slower. */
+/** A binary min-heap of timers. It pools them, because allocating each one would slow the baseline down. */
 class Heap {
   readonly #timers: Timer[] = []
   readonly #pool: Timer[] = []

@@ -20,7 +20,7 @@ export interface Effort {
   readonly warmMillis: number
   /** The number of runs of each system in one pass. */
   readonly runs: number
-  /** The number of passes that warm a system up. Its first runs are 2× to 3× slower than later ones. */
+  /** The number of passes that warm a system up. Its first runs are slower, because V8 has not optimised it yet. */
   readonly warmPasses: number
   /** The length of each of the 5 periods of a long run, in simulated milliseconds. */
   readonly periodMillis: number
