@@ -67,6 +67,7 @@ const result = runScript(copies, {
     [500, read(1), "c2"],
     [600, read(0), "c2"],
     [700, write(0)],
+    [780, read(1), "c2"],
     [800, write(3)],
     [900, { _tag: "drop" }],
   ],
@@ -80,8 +81,8 @@ describe("cached copies", () => {
 
   it("are stale since the first newer version was acknowledged", () => {
     const metricOf = (name: string) => result.metrics.find((each) => each.name === name)
-    // 200 ms since version 2, and 400 since version 1.
-    expect(metricOf("ages")).toEqual({ name: "ages", value: 6, unit: "" })
-    expect(metricOf("old")).toEqual({ name: "old", value: 50, unit: "%" })
+    // 200 ms since version 2, 400 since version 1, and 480 since version 2, which the late write of version 0 does not hide.
+    expect(metricOf("ages")).toEqual({ name: "ages", value: 11, unit: "" })
+    expect(metricOf("old")).toEqual({ name: "old", value: 60, unit: "%" })
   })
 })
