@@ -138,7 +138,8 @@ export const openBrowser = async (command = chromium ?? ""): Promise<Browser> =>
     const { browserContextId } = await send("Target.createBrowserContext", {})
     const { targetId } = await send("Target.createTarget", { url: "about:blank", browserContextId })
     const { sessionId } = await send("Target.attachToTarget", { targetId, flatten: true })
-    for (const domain of ["Page", "Runtime", "Network", "Log"]) await send(`${domain}.enable`, {}, sessionId)
+    for (const domain of ["Page", "Runtime", "Network", "Log", "Performance"])
+      await send(`${domain}.enable`, {}, sessionId)
     const features = [{ name: "prefers-reduced-motion", value: isStill ? "reduce" : "" }]
     await send("Emulation.setEmulatedMedia", { features }, sessionId)
     await send("Page.addScriptToEvaluateOnNewDocument", { source: prelude }, sessionId)
@@ -207,7 +208,6 @@ export const openBrowser = async (command = chromium ?? ""): Promise<Browser> =>
     }
     const close = async () => void (await send("Target.disposeBrowserContext", { browserContextId }))
     const cpuMicros = async () => {
-      await send("Performance.enable", {}, sessionId)
       const { metrics } = await send("Performance.getMetrics", {}, sessionId)
       return 1e6 * (metrics?.find(({ name }) => name === "ThreadTime")?.value ?? Number.NaN)
     }
