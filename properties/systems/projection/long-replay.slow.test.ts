@@ -1,6 +1,9 @@
 /** `views-are-recent` allows a projection the time that its backlog takes, also if an event needs no CPU time. */
+import { Events } from "snowglobe"
 import { expect, it } from "vitest"
 import { defineScenario, every, run } from "#simulator/run"
+import { scenarioNamed } from "#systems"
+import { Calls } from "../../../src/systems/projection/algorithm/messages.ts"
 import { projection } from "../../../src/systems/projection/index.ts"
 import { violated } from "../play.ts"
 
@@ -24,4 +27,12 @@ it.for([
   }
   const scenario = defineScenario({ system: projection, parameters, topology, script })
   expect(violated(run(scenario, scenario.script(1), { digest: false, metrics: false }))).toEqual([])
+})
+
+it("the correct design violates nothing while its log grows beyond what a rebuild can replay in time", () => {
+  const scenario = scenarioNamed("projection/storm")
+  const result = run(scenario, scenario.script(3, 40e6), { digest: false, metrics: false })
+  const outcomes = Events.collect(Events.returns(Calls, "rebuild"), result).map(({ outcome }) => outcome._tag)
+  expect(outcomes).toContain("unknown")
+  expect(violated(result)).toEqual([])
 })

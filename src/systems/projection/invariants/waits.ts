@@ -1,5 +1,16 @@
 /** The time that a correct node needs for a backlog. It is measured on the disks and links, so a node cannot excuse itself. */
-import { calls, entryOf, facts, requests, sentRequests, starts, traceEntries, type Watch, wipes } from "#simulator/kit"
+import {
+  calls,
+  entryOf,
+  facts,
+  requests,
+  returns,
+  sentRequests,
+  starts,
+  traceEntries,
+  type Watch,
+  wipes,
+} from "#simulator/kit"
 import { Kind } from "#simulator/world"
 import { timing } from "../algorithm/config.ts"
 import { EventAppended, EventApplied, withReplays } from "../algorithm/facts.ts"
@@ -38,7 +49,7 @@ export const observeWaits = (on: Watch["on"]): ((node: string) => number) => {
   }
 }
 
-/** The queries whose view has spent most of the client's deadline on events from before the call. */
+/** The queries whose view has spent half of the client's deadline on events from before the call. */
 export const observeQueriesBehindBacklog = ({
   on,
   parameters: { views = 0, work = 0 },
@@ -94,4 +105,21 @@ export const observeCatalogueWaits = (on: Watch["on"], onWait: (millis: number, 
   on(facts(EventAppended), ({ event }) => {
     if (event.body._tag === "voided") onWait(roundTrip + 2 * takeWait(store))
   })
+}
+
+/**
+ * The rebuilds that have timed out because the log is long. A rebuild spends its view's CPU time on every event, so one that needs
+ * most of the client's deadline for that alone may be late. The rest of the deadline is for the reads and the write.
+ */
+export const observeLongRebuilds = ({ on, parameters: { work = 0, views = 1 } }: Watch): ReadonlySet<string> => {
+  const long = new Set<string>()
+  let head = 0
+  on(withReplays(EventAppended), ({ event }) => {
+    head = Math.max(head, event.position)
+  })
+  on(returns(Calls, "rebuild"), ({ id, call, outcome }) => {
+    const cpuMillis = head * work * ((call.view % views) + 1)
+    if (outcome._tag === "unknown" && cpuMillis > timing.deadline / 2) long.add(id)
+  })
+  return long
 }
