@@ -1,7 +1,6 @@
 /** Facts: the structured events that nodes record, and their stream. */
 
 import * as Effect from "effect/Effect"
-import * as Predicate from "effect/Predicate"
 import type * as Schema from "effect/Schema"
 import { formatTag } from "#simulator/text"
 import { Facts, Is, Kind } from "#simulator/world"
@@ -19,7 +18,8 @@ export const tagOf = ({ fields }: Fact): string => (fields._tag.ast as unknown a
 /** A fast type guard for facts or messages that compares only their tags. */
 export const isOneOf = <const F extends readonly Fact[]>(...schemas: F) => {
   const tags = new Set<unknown>(schemas.map(tagOf))
-  return (value: unknown): value is F[number]["Type"] => Predicate.hasProperty(value, "_tag") && tags.has(value._tag)
+  return (value: unknown): value is F[number]["Type"] =>
+    tags.has((value as { readonly _tag?: unknown } | null | undefined)?._tag)
 }
 
 const recorded = new WeakMap<Fact, WireCodec>()

@@ -26,7 +26,13 @@ const everything: readonly Topic[] = Object.values(Kind).map((kind) => ({ kind }
 /** The subscribers of one kind of entry. The list of a tag includes those that name no tag. */
 interface Routes<A> {
   readonly untagged: A[]
-  readonly byTag: Map<string | undefined, A[]>
+  byTag: Map<string | undefined, A[]> | undefined
+}
+
+const listOf = <A>(routes: Routes<A>, tag: string): A[] => {
+  const list = routes.byTag?.get(tag) ?? [...routes.untagged]
+  routes.byTag = (routes.byTag ?? new Map()).set(tag, list)
+  return list
 }
 
 /** The subscribers of one run, by their topics. */
@@ -36,10 +42,9 @@ export class Subscribers<A> {
   /** Without topics, a subscriber gets every entry. It gets an entry once, even if its topics overlap. */
   add(subscriber: A, topics = everything): void {
     for (const { kind, tag } of topics) {
-      this.#byKind[kind] ??= { untagged: [], byTag: new Map() }
-      const { untagged, byTag } = this.#byKind[kind]
-      if (tag !== undefined && !byTag.has(tag)) byTag.set(tag, [...untagged])
-      const lists = tag === undefined ? [untagged, ...byTag.values()] : [byTag.get(tag) as A[]]
+      this.#byKind[kind] ??= { untagged: [], byTag: undefined }
+      const routes = this.#byKind[kind]
+      const lists = tag === undefined ? [routes.untagged, ...(routes.byTag?.values() ?? [])] : [listOf(routes, tag)]
       for (const list of lists) if (list.at(-1) !== subscriber) list.push(subscriber)
     }
   }
@@ -47,7 +52,6 @@ export class Subscribers<A> {
   /** The subscribers of an entry, in the order in which they were added. */
   of(kind: Kind, tag: string | undefined): readonly A[] {
     const routes = this.#byKind[kind]
-    if (routes === undefined) return []
-    return routes.byTag.size === 0 ? routes.untagged : (routes.byTag.get(tag) ?? routes.untagged)
+    return routes?.byTag?.get(tag) ?? routes?.untagged ?? []
   }
 }

@@ -111,7 +111,10 @@ export const observeCatalogueWaits = (on: Watch["on"], onWait: (millis: number, 
  * The rebuilds that have timed out because the log is long. A rebuild spends its view's CPU time on every event, so one that needs
  * most of the client's deadline for that alone may be late. The rest of the deadline is for the reads and the write.
  */
-export const observeLongRebuilds = ({ on, parameters: { work = 0, views = 1 } }: Watch): ReadonlySet<string> => {
+export const observeLongRebuilds = ({
+  on,
+  parameters: { work = 0, views = 1 },
+}: Pick<Watch, "on" | "parameters">): ReadonlySet<string> => {
   const long = new Set<string>()
   let head = 0
   on(withReplays(EventAppended), ({ event }) => {

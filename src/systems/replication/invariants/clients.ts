@@ -4,7 +4,7 @@ import {
   always,
   available,
   calls,
-  deliveries,
+  deliveriesOf,
   type EventOrigin,
   type Explanation,
   facts,
@@ -13,7 +13,7 @@ import {
   readYourWrites,
   returns,
   type SessionGuaranteeOptions,
-  sends,
+  sendsOf,
   starts,
   successes,
   type ViolationStep,
@@ -21,7 +21,7 @@ import {
 } from "#simulator/kit"
 import { readDeadline, snapshotParameter } from "../algorithm/config.ts"
 import { Applied, Elected, Followed, Reset, SnapshotInstalled } from "../algorithm/facts.ts"
-import { AllCalls, Calls, isReply, isRequest, keyName } from "../algorithm/messages.ts"
+import { AllCalls, Calls, keyName, requests, Value } from "../algorithm/messages.ts"
 import { expired, timedOut } from "../client.ts"
 import { duringFaults } from "./during-faults.ts"
 import { explainedEntries, formatPlaced, logChanges, ObservedLogs } from "./observed-logs.ts"
@@ -54,9 +54,8 @@ export const servingNode = ({ on }: Pick<Watch, "on">) => {
   on(facts(Followed, SnapshotInstalled), (_, { node }) => void elected.delete(node))
   // The step is at the arrival of the request, because the node may apply more entries while its response is in transit.
   const arrivals = new Map<string, EventOrigin>()
-  on(deliveries, ({ from, message }, at) => void (isRequest(message) && arrivals.set(`${from} ${at.node}`, at)))
-  on(sends, ({ to, message }, at) => {
-    if (!isReply(message) || message._tag !== "Value") return
+  on(deliveriesOf(...requests), ({ from }, at) => void arrivals.set(`${from} ${at.node}`, at))
+  on(sendsOf(Value), ({ to }, at) => {
     const [log, lsn, latest] = [logs.of(at.node), applied.get(at.node) ?? 0, latestEpoch]
     const [{ length }, epoch] = [log, elected.get(at.node) ?? latest]
     const arrival = arrivals.get(`${to} ${at.node}`) ?? at

@@ -3,6 +3,7 @@
 import {
   always,
   deliveries,
+  deliveriesOf,
   type EventOrigin,
   type Explanation,
   exits,
@@ -10,12 +11,13 @@ import {
   faults,
   listed,
   sends,
+  sendsOf,
   type Watch,
 } from "#simulator/kit"
 import { faultShape } from "#simulator/world"
 import { maxDrift, membersIn, parameters as ranges, timing } from "../algorithm/config.ts"
 import { Appended, Elected, Followed } from "../algorithm/facts.ts"
-import { epochOf, isPeerMessage } from "../algorithm/messages.ts"
+import { AppendEntries, AppendEntriesReply, epochOf, isPeerMessage } from "../algorithm/messages.ts"
 import { ObservedLogs } from "./observed-logs.ts"
 import { observeQuorums, observeVoters, type Quorum, supportersOf } from "./quorums.ts"
 
@@ -217,15 +219,13 @@ export const isolatedPrimaryStepsDown = always(
     on(facts(Elected), ({ epoch }, at) => void primaries.set(at.node, { epoch, elected: at, replies: new Map() }))
 
     on(faults, ({ kind }, { node }) => void (faultShape(kind).process === "frozen" && overdue.delete(node)))
-    on(deliveries, ({ from, message }, at) => {
+    on(deliveriesOf(AppendEntriesReply), ({ from, message }, at) => {
       const primary = primaries.get(at.node)
-      if (!isPeerMessage(message) || message._tag !== "AppendEntriesReply" || message.rebuilding) return
-      if (message.epoch === primary?.epoch) primary.replies.set(from, at)
+      if (!message.rebuilding && message.epoch === primary?.epoch) primary.replies.set(from, at)
     })
-    on(sends, ({ message }, at) => {
+    on(sendsOf(AppendEntries), ({ message }, at) => {
       const primary = primaries.get(at.node)
-      if (primary === undefined || !isPeerMessage(message) || message._tag !== "AppendEntries" || !message.heartbeat)
-        return
+      if (primary === undefined || !message.heartbeat) return
       const { node, time } = at
       const { epoch, elected, replies } = primary
       const quorum = quorumOf(node)

@@ -1,9 +1,9 @@
 /** The invariants behind linearizable reads. They fail long before an election and a write make a read stale. */
-import { always, type EventOrigin, facts, sends, traceEntries, type Watch } from "#simulator/kit"
+import { always, deliveriesOf, type EventOrigin, facts, sends, traceEntries, type Watch } from "#simulator/kit"
 import { Kind, MessageKind } from "#simulator/world"
 import { maxDrift, membersIn, parameters as ranges } from "../algorithm/config.ts"
 import { Appended, Elected } from "../algorithm/facts.ts"
-import { isPeerMessage, isReply, isRequest } from "../algorithm/messages.ts"
+import { isPeerMessage, isReply, Read } from "../algorithm/messages.ts"
 import { explainedEntries } from "./observed-logs.ts"
 import { observeLostDisks, observeQuorums, type Quorum } from "./quorums.ts"
 import { votes } from "./votes.ts"
@@ -92,9 +92,8 @@ export const readsHaveAQuorum = always(
       if (membersIn(request) === undefined) return
       for (const { arrived, quorums } of pending.values()) if (arrived.node === node) quorums.push(quorumOf(node))
     })
-    on(traceEntries(Kind.deliver), ({ value }, arrived) => {
-      if (!isRequest(value) || value._tag !== "Read") return
-      pending.set(arrived.entry, { arrived, isLeased: value.mode === "leased", quorums: [quorumOf(arrived.node)] })
+    on(deliveriesOf(Read), ({ message }, arrived) => {
+      pending.set(arrived.entry, { arrived, isLeased: message.mode === "leased", quorums: [quorumOf(arrived.node)] })
     })
     on(traceEntries(Kind.send), ({ cause, detail, value }, at) => {
       const read = detail === MessageKind.answer ? pending.get(cause) : undefined

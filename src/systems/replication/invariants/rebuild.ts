@@ -1,8 +1,8 @@
 /** Recovery from a lost disk. This file needs no list of replica groups, so every system that has a replicated log can use it. */
-import { type EventOrigin, type Events, eventually, facts, merge, sends, starts, traceEntries } from "#simulator/kit"
+import { type EventOrigin, type Events, eventually, facts, merge, sendsOf, starts, traceEntries } from "#simulator/kit"
 import { faultShape, Kind } from "#simulator/world"
 import { Rebuilt, Recovered, Truncated } from "../algorithm/facts.ts"
-import { isPeerMessage } from "../algorithm/messages.ts"
+import { AppendEntriesReply } from "../algorithm/messages.ts"
 import { observeLostDisks } from "./quorums.ts"
 
 /** Emits when a fault that silently corrupts a disk begins or ends. */
@@ -50,10 +50,7 @@ export const replicasAreRebuilt = eventually(
     const abstaining = new Map<string, EventOrigin>()
     on(facts(Recovered), (_, { node }) => void replicas.add(node))
     on(facts(Recovered, Rebuilt), (_, { node }) => void abstaining.delete(node))
-    on(sends, ({ message }, at) => {
-      if (isPeerMessage(message) && message._tag === "AppendEntriesReply" && message.rebuilding)
-        abstaining.set(at.node, at)
-    })
+    on(sendsOf(AppendEntriesReply), ({ message }, at) => void (message.rebuilding && abstaining.set(at.node, at)))
     return () => {
       const node = core.find((each) => replicas.has(each) && (lostDisks.has(each) || abstaining.has(each)))
       if (node === undefined) return undefined

@@ -8,20 +8,19 @@ import {
   exits,
   facts,
   listed,
-  sends,
+  sendsOf,
   type ViolationStep,
   type Watch,
 } from "#simulator/kit"
 import { Elected, Rebuilt, Recovered } from "../algorithm/facts.ts"
-import { isPeerMessage } from "../algorithm/messages.ts"
+import { RequestVote, Vote } from "../algorithm/messages.ts"
 import { logChanges, ObservedLogs } from "./observed-logs.ts"
 import { isAtLeast, observeLostDisks, observeQuorums, type Quorum } from "./quorums.ts"
 
 /** Emits each vote when it leaves its node. A candidate votes for itself, and `end` is then where its log ends. */
-export const votes = sends.map(({ to, message }, { node }) => {
-  if (!isPeerMessage(message)) return undefined
-  if (message._tag === "Vote" && message.granted) return { epoch: message.epoch, candidate: to, end: undefined }
-  if (message._tag !== "RequestVote") return undefined
+export const votes = sendsOf(Vote, RequestVote).map(({ to, message }, { node }) => {
+  if (message._tag === "Vote")
+    return message.granted ? { epoch: message.epoch, candidate: to, end: undefined } : undefined
   return { epoch: message.epoch, candidate: node, end: { epoch: message.lastEpoch, lsn: message.lastLsn } }
 })
 
@@ -85,7 +84,7 @@ interface Campaign {
   readonly at: EventOrigin
 }
 
-interface Vote {
+interface CastVote {
   readonly epoch: number
   readonly candidate: string
   readonly at: EventOrigin
@@ -96,7 +95,7 @@ class Ballots {
   readonly #campaigns = new Map<string, Campaign>()
   readonly #voters = new Map<string, Set<string>>()
   /** The vote that binds each node, by epoch. */
-  readonly #binding = new Map<string, Map<number, Vote>>()
+  readonly #binding = new Map<string, Map<number, CastVote>>()
 
   get campaigns(): Iterable<Campaign> {
     return this.#campaigns.values()
@@ -107,7 +106,7 @@ class Ballots {
   }
 
   /** Returns the node's first vote in that epoch. */
-  cast(vote: Vote): Vote {
+  cast(vote: CastVote): CastVote {
     const { epoch, candidate, at } = vote
     entryOf(this.#voters, `${epoch} ${candidate}`, new Set()).add(at.node)
     return entryOf(entryOf(this.#binding, at.node, new Map()), epoch, vote)
@@ -121,7 +120,7 @@ class Ballots {
     return [...(this.#voters.get(`${epoch} ${candidate}`) ?? [])]
   }
 
-  voteIn({ epoch, at }: Campaign, voter: string): Vote | undefined {
+  voteIn({ epoch, at }: Campaign, voter: string): CastVote | undefined {
     const vote = this.#binding.get(voter)?.get(epoch)
     return vote?.candidate === at.node ? vote : undefined
   }
@@ -150,17 +149,17 @@ const observeLosses = (on: Watch["on"], lostDisks: ReadonlyMap<string, EventOrig
 
 // Explanations
 
-const stepOf = ({ epoch, candidate, at }: Vote): ViolationStep => [
+const stepOf = ({ epoch, candidate, at }: CastVote): ViolationStep => [
   at,
   `${at.node} votes for ${candidate === at.node ? "itself" : candidate} in epoch ${epoch}`,
 ]
 
-const explainEarlyVote = (vote: Vote, lostAt: EventOrigin | undefined): Explanation => ({
+const explainEarlyVote = (vote: CastVote, lostAt: EventOrigin | undefined): Explanation => ({
   because: `${vote.at.node} votes before it has rebuilt its disk`,
   steps: [[lostAt, `${vote.at.node} loses its data`], stepOf(vote)],
 })
 
-const explainSecondVote = (first: Vote, second: Vote, stop: EventOrigin | undefined): Explanation => ({
+const explainSecondVote = (first: CastVote, second: CastVote, stop: EventOrigin | undefined): Explanation => ({
   because: `a node has one vote per epoch, but ${first.at.node} votes for both ${first.candidate} and ${second.candidate} in epoch ${first.epoch}`,
   steps: [stepOf(first), [stop, `${first.at.node} restarts, and forgets its vote`], stepOf(second)],
 })
@@ -176,7 +175,7 @@ const explainMinority = ({ epoch, at: began }: Campaign, voters: readonly string
 
 const explainLostVote = (
   { epoch, at: began }: Campaign,
-  vote: Vote | undefined,
+  vote: CastVote | undefined,
   voters: readonly string[],
   { loss, current, at }: { readonly loss: Loss; readonly current: number; readonly at: EventOrigin },
 ): Explanation => ({
