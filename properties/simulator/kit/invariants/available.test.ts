@@ -148,6 +148,7 @@ describe("available during faults", () => {
     }
     expect(dueAt()).toBe(1_400_000)
     expect(dueAt({ backlog: calls(Door).map((_, { time }) => (time === 1000 ? 200 : 0)) })).toBe(1_600_000)
+    expect(dueAt({ backlog: calls(Door).map(() => Number.POSITIVE_INFINITY) })).toBeUndefined()
   })
 
   it("adds the rest of the work that began before the response to the deadline", () =>
