@@ -108,8 +108,8 @@ export const observeCatalogueWaits = (on: Watch["on"], onWait: (millis: number, 
 }
 
 /**
- * The rebuilds that have timed out because the log is long. A rebuild spends its view's CPU time on every event, so one that needs
- * most of the client's deadline for that alone may be late. The rest of the deadline is for the reads and the write.
+ * The rebuilds that have timed out because the log is long. A rebuild spends its view's CPU time on every event. It may be late if
+ * that leaves less of the client's deadline for its reads and its write than the timeout of one request.
  */
 export const observeLongRebuilds = ({
   on,
@@ -122,7 +122,7 @@ export const observeLongRebuilds = ({
   })
   on(returns(Calls, "rebuild"), ({ id, call, outcome }) => {
     const cpuMillis = head * work * ((call.view % views) + 1)
-    if (outcome._tag === "unknown" && cpuMillis > timing.deadline / 2) long.add(id)
+    if (outcome._tag === "unknown" && cpuMillis > timing.deadline - timing.request) long.add(id)
   })
   return long
 }
