@@ -4,6 +4,7 @@
  */
 import { execFileSync } from "node:child_process"
 import { existsSync, mkdirSync, renameSync, rmSync } from "node:fs"
+import { homedir } from "node:os"
 import { join } from "node:path"
 import { withProgress } from "../progress.ts"
 import { inSources, timeShake } from "./commands.ts"
@@ -26,9 +27,9 @@ const maxRatio = 1.1
 
 const root = inSources("..")
 
-/** The folder of a commit, with its own dependencies. It is kept for the next comparison. */
+/** The folder of a commit, with its own dependencies. It is kept for the next comparison, outside the clone, where Vitest would find its tests. */
 export const checkOut = (hash: string): string => {
-  const folder = join(root, ".snowglobe/commits", hash)
+  const folder = join(homedir(), ".cache/snowglobe/commits", hash)
   if (existsSync(folder)) return folder
   const draft = `${folder}.partial`
   rmSync(draft, { recursive: true, force: true })
