@@ -1,6 +1,6 @@
 import type { CorpusEntry } from "#search"
 import { prepareSaved, readCorpus, runSaved, withBatchDesign } from "#search"
-import { describePostponement, inputToReplay } from "#search/report"
+import { describeNewTimes, inputToReplay } from "#search/report"
 import {
   type AnySystem,
   asReplay,
@@ -32,7 +32,7 @@ export type Recorded = ReturnType<typeof opened>["recorded"]
 
 type SavedOptions = Pick<HoldsOptions, "design" | "invariant">
 
-/** An input of a corpus as a search runs it: under the design of the options, and once the programs listen. */
+/** An input of a corpus as a search runs it: under the design of the options, and at times that fit the code. */
 export const inputToRun = (
   scenario: Scenario,
   { input, invariant }: CorpusEntry,
@@ -46,8 +46,8 @@ export const inputOfToken = (
   { design = {}, invariant }: SavedOptions,
 ): Input => {
   const input = inputToReplay(scenario, recorded, withBatchDesign(scenario, recorded.input, design), invariant)
-  const postponement = describePostponement(recorded.input, input)
-  if (postponement !== undefined) console.info(escapeControls(`snowglobe: ${scenario.name}: ${postponement}`))
+  const newTimes = describeNewTimes(recorded.input, input)
+  if (newTimes !== undefined) console.info(escapeControls(`snowglobe: ${scenario.name}: ${newTimes}`))
   return input
 }
 

@@ -1,5 +1,6 @@
 /** Finds the fix of a violation by rerunning its input under other designs. A fix violates nothing, and is declared correct. */
 
+import { withTimeForCalls } from "#search"
 import { type Design, declarationOf, isCorrect, parseDesign, spellDesign, violatedBy } from "#simulator/kit"
 import {
   addedInvariantsOf,
@@ -116,6 +117,12 @@ const outcomeOf = (result: RunResult, invariant: string, ifItHolds: Outcome): Ou
   return outcome === "avoided" && ifItHolds === "passes" ? "avoids" : "unchecked"
 }
 
+/** Whether a run has passed only because it was too slow to start all its calls. */
+function* failsWithAllCalls(rerunner: Rerunner, result: RunResult, invariant: string): Interruptible<boolean> {
+  const longer = withTimeForCalls(result)
+  return longer !== undefined && (yield* rerunner.violates(longer, invariant)) === true
+}
+
 /**
  * Whether a change is worth comparing with the fix: another value of the same choice. If the fix changes several choices, no single
  * change can replace it, so the comparison is with each of its parts alone.
@@ -205,8 +212,10 @@ export function* findFix(
       const postponed = postponeInput(changed, delay)
       const result = yield* declared === "passes" ? runIfCorrect(postponed) : check(postponed)
       if (result === undefined) return undefined
-      const [violated = flaw] = violationsOf(result)
       const hasFailedCalls = result.calls.succeeded < result.calls.started
+      if (yield* failsWithAllCalls(rerunner, result, invariant))
+        return { change, delay, outcome: "fails", violated: invariant, hasFailedCalls }
+      const [violated = flaw] = violationsOf(result)
       return { change, delay, outcome: outcomeOf(result, invariant, declared), violated, hasFailedCalls }
     }
     return yield* attemptWhenReady(rerunner, input, changed, invariant, after)

@@ -1,0 +1,87 @@
+/** Slower code can keep a client busy until the faults stop. It must not pass a counterexample by leaving out the later calls. */
+import { mkdtempSync, rmSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import { breaks, holds, run, scenarioOf, shake } from "snowglobe"
+import { afterAll, afterEach, beforeEach, describe, expect, it, vi } from "vitest"
+import { saveToCorpus, withTimeForCalls } from "#search"
+import { tokenOfRun, validateInput } from "#simulator/run"
+import { endOf } from "#simulator/world"
+import { runCliInline } from "../cli/run-cli.ts"
+import { fixedRunOf, storedCounterexamples } from "./confirmed-fix.fixtures.ts"
+import { numbers } from "./unstarted-calls.fixtures.ts"
+
+const scenario = scenarioOf(numbers)
+const { input } =
+  shake(numbers, { design: { issue: "constant" }, seed: 1, numRuns: 50 }).violation ?? expect.unreachable()
+const recorded = run(scenario, input)
+const token = tokenOfRun(recorded, "unique") ?? expect.unreachable()
+const corpus = mkdtempSync(join(tmpdir(), "snowglobe-unstarted-"))
+saveToCorpus(corpus, input, "unique", recorded.digest)
+afterAll(() => rmSync(corpus, { recursive: true }))
+
+const load = ["--load", join(import.meta.dirname, "unstarted-calls.fixtures.ts")]
+const replay = (issue: string) => runCliInline("replay", token, "--design", `issue=${issue}`, ...load)
+const inOneLine = (text: unknown) => `${text}`.replace(/\s+/g, " ")
+const printed = () => vi.mocked(console.info).mock.calls.join("\n")
+beforeEach(() => void vi.spyOn(console, "info").mockReturnValue())
+afterEach(() => vi.restoreAllMocks())
+
+const moreTime = /the calls got .+ more, because this code is too slow to start them all/
+const caveat = "1 of the input's 2 calls never started."
+
+describe("slower code that still has the bug", () => {
+  const design = { issue: "slow-constant" }
+
+  it("fails the command, which says that it has given the calls more time, and prints the token of that run", async () => {
+    const { code, out, err } = await replay("slow-constant")
+    expect([code, out]).toEqual([1, expect.stringContaining("1 was issued twice")])
+    expect(inOneLine(err)).toMatch(moreTime)
+    const again = await runCliInline("replay", /sg1\.\S+/.exec(out)?.[0] ?? expect.fail(out), ...load)
+    expect([again.code, again.err]).toEqual([1, []])
+  })
+
+  it("fails a test with the token", async () => {
+    await expect(holds(numbers, { token, design })).rejects.toThrow("1 was issued twice")
+    expect(printed()).toMatch(moreTime)
+  })
+
+  it("fails a test with the corpus, and the first run of a search", async () => {
+    await expect(holds(numbers, { corpus, numRuns: 0, design })).rejects.toThrow("1 was issued twice")
+    expect(shake(numbers, { corpus: [input], design, seed: 1, numRuns: 1 }).violation).toMatchObject({ run: -1 })
+  })
+
+  it("is still broken by the token", () => breaks(numbers, { token, design, invariant: "unique" }))
+
+  it("is not the fix of a report", async () => {
+    const report = inOneLine(await holds(numbers, { token }).catch(String))
+    expect(report).toContain(`FIX issue=slow-counter: The server counts for 5 s. ${caveat}`)
+  })
+})
+
+describe("a slow fix", () => {
+  it("passes with the recorded times, and its verdict counts the calls that never started", async () => {
+    const { code, out, err } = await replay("slow-counter")
+    expect([code, inOneLine(out)]).toEqual([0, expect.stringContaining(`The violation is gone. ${caveat}`)])
+    expect(inOneLine(err)).not.toMatch(moreTime)
+    await holds(numbers, { token, design: { issue: "slow-counter" } })
+    expect(printed()).toContain(`The violation is gone. ${caveat}`)
+  })
+})
+
+it("gives the calls of a stored counterexample more time, but not its faults, and no fix fails for that", () => {
+  const longer = storedCounterexamples.flatMap((stored) => {
+    const short = fixedRunOf(stored)
+    const input = withTimeForCalls(short)
+    return input === undefined ? [] : { ...stored, short: short.input, input }
+  })
+  expect(longer.length).toBeGreaterThan(0)
+  for (const { scenario, short, input, token } of longer) {
+    expect(validateInput(scenario, input), token).toBeUndefined()
+    expect(input.faults.map((fault) => endOf(fault, input.calmAt))).toEqual(
+      short.faults.map((fault) => Math.min(endOf(fault, short.calmAt), short.calmAt)),
+    )
+    const { verdict, calls } = run(scenario, input, { keep: "nothing" })
+    expect([verdict === "violated", calls.started], token).toEqual([false, input.operations.length])
+  }
+})
