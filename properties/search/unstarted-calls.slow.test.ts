@@ -8,6 +8,7 @@ import { saveToCorpus, withTimeForCalls } from "#search"
 import { tokenOfRun, validateInput } from "#simulator/run"
 import { endOf } from "#simulator/world"
 import { runCliInline } from "../cli/run-cli.ts"
+import { User } from "../ui/user.ts"
 import { fixedRunOf, storedCounterexamples } from "./confirmed-fix.fixtures.ts"
 import { numbers } from "./unstarted-calls.fixtures.ts"
 
@@ -27,11 +28,19 @@ const printed = () => vi.mocked(console.info).mock.calls.join("\n")
 beforeEach(() => void vi.spyOn(console, "info").mockReturnValue())
 afterEach(() => vi.restoreAllMocks())
 
+/** The last frame of the terminal UI, after the user has chosen a design for the counterexample. */
+const lastFrameWith = (issue: string) => {
+  const user = new User({ _tag: "run", scenario, session: { input, invariant: "unique" } })
+  user.navigator.lastRun?.redesign({ issue })
+  user.does("wait")
+  return user.screen
+}
+
 const moreTime = /the calls got .+ more, because this code is too slow to start them all/
 const caveat = "1 of the input's 2 calls never started."
 
 describe("slower code that still has the bug", () => {
-  const design = { issue: "slow-constant" }
+  const design = { issue: "slow-constant" } as const
 
   it("fails the command, which says that it has given the calls more time, and prints the token of that run", async () => {
     const { code, out, err } = await replay("slow-constant")
@@ -53,6 +62,8 @@ describe("slower code that still has the bug", () => {
 
   it("is still broken by the token", () => breaks(numbers, { token, design, invariant: "unique" }))
 
+  it("fails in the terminal UI", () => expect(lastFrameWith("slow-constant")).toContain("1 was issued twice"))
+
   it("is not the fix of a report", async () => {
     const report = inOneLine(await holds(numbers, { token }).catch(String))
     expect(report).toContain(`FIX issue=slow-counter: The server counts for 5 s. ${caveat}`)
@@ -66,6 +77,7 @@ describe("a slow fix", () => {
     expect(inOneLine(err)).not.toMatch(moreTime)
     await holds(numbers, { token, design: { issue: "slow-counter" } })
     expect(printed()).toContain(`The violation is gone. ${caveat}`)
+    expect(inOneLine(lastFrameWith("slow-counter"))).toContain(`The violation is gone. ${caveat}`)
   })
 })
 

@@ -51,6 +51,16 @@ describe.skipIf(chromium === undefined)("a page", () => {
     expect(page.problems()).toEqual([])
   })
 
+  it("does not confirm a design that is only too slow to start all calls", async () => {
+    const load = join(import.meta.dirname, "../search/unstarted-calls.fixtures.ts")
+    const page = await save("shake", "numbers/storm", "--design", "issue=constant", "--load", load)
+    await choose(page, "issue", "slow-counter")
+    await untilReads(page, "headline", "1 of the input's 2 calls never started.")
+    await choose(page, "issue", "slow-constant")
+    await untilReads(page, "headline", "1 was issued twice")
+    expect(page.problems()).toEqual([])
+  })
+
   it("plays a fix until its call has returned, and ends with its own verdict", async () => {
     const page = await save("shake", "replication/storm", "--design", "ack=local")
     await playFix(page)

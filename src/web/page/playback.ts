@@ -2,7 +2,7 @@
 /** The run that a page plays: it is simulated with the user's changes, and its views and its card are computed in the background. */
 
 import { agreesWith, type Passage, violationAt, withRunClock } from "#lessons"
-import { cardInSteps, viewsInSteps, withChange } from "#search/report"
+import { cardInSteps, failingWithAllCalls, viewsInSteps, withChange } from "#search/report"
 import type { Card, CardView, Input, Scenario } from "#simulator/run"
 import { deepEqual } from "#simulator/util"
 import { isTimed } from "#ui/diagrams"
@@ -49,6 +49,7 @@ interface Current {
   isFix?: true | undefined
   isExplaining?: true
   isCompared?: true
+  isConfirming?: true
   command?: string
 }
 
@@ -279,6 +280,19 @@ export class PagePlayback {
     if (warning !== undefined) Object.assign(element("warning"), { hidden: false, textContent: warning })
   }
 
+  /** If the run has passed only because its design is too slow to start all calls, continues with one that gives them time. */
+  #confirm(current: Current): void {
+    const { pageRun, stops, after } = current.scene
+    const { result, counterexampleTo } = pageRun
+    if (result === undefined || counterexampleTo === undefined || current.isConfirming) return
+    current.isConfirming = true
+    inBackground(
+      failingWithAllCalls(result, counterexampleTo),
+      () => this.current === current,
+      (longer) => longer && this.#run(longer, { stops, after, counterexampleTo }, this.shown.from, true),
+    )
+  }
+
   /** Starts to compute the card, once the run has ended. */
   #explain(current: Current): void {
     const { pageRun, from } = current.scene
@@ -305,6 +319,7 @@ export class PagePlayback {
   /** Checks and explains the run, once it has been simulated to its end. */
   conclude(): void {
     this.#compare(this.current)
+    this.#confirm(this.current)
     this.#explain(this.current)
   }
 

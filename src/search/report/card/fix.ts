@@ -17,7 +17,7 @@ import {
   validateDesignAndSize,
 } from "#simulator/run"
 import type { Interruptible } from "#simulator/util"
-import { type Rerunner, violationsOf } from "./rerunner.ts"
+import { Rerunner, violationsOf } from "./rerunner.ts"
 import { failsDuringStart, harmlessDelay, neededDelay } from "./start-delay.ts"
 
 /**
@@ -117,10 +117,14 @@ const outcomeOf = (result: RunResult, invariant: string, ifItHolds: Outcome): Ou
   return outcome === "avoided" && ifItHolds === "passes" ? "avoids" : "unchecked"
 }
 
-/** Whether a run has passed only because it was too slow to start all its calls. */
-function* failsWithAllCalls(rerunner: Rerunner, result: RunResult, invariant: string): Interruptible<boolean> {
+/** If a run has passed only because it was too slow to start all its calls, the input that gives them time and violates the invariant. */
+export function* failingWithAllCalls(
+  result: RunResult,
+  invariant: string,
+  rerunner = new Rerunner(result.scenario),
+): Interruptible<Input | undefined> {
   const longer = withTimeForCalls(result)
-  return longer !== undefined && (yield* rerunner.violates(longer, invariant)) === true
+  return longer !== undefined && (yield* rerunner.violates(longer, invariant)) ? longer : undefined
 }
 
 /**
@@ -213,7 +217,7 @@ export function* findFix(
       const result = yield* declared === "passes" ? runIfCorrect(postponed) : check(postponed)
       if (result === undefined) return undefined
       const hasFailedCalls = result.calls.succeeded < result.calls.started
-      if (yield* failsWithAllCalls(rerunner, result, invariant))
+      if ((yield* failingWithAllCalls(result, invariant, rerunner)) !== undefined)
         return { change, delay, outcome: "fails", violated: invariant, hasFailedCalls }
       const [violated = flaw] = violationsOf(result)
       return { change, delay, outcome: outcomeOf(result, invariant, declared), violated, hasFailedCalls }
