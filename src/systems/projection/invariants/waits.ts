@@ -1,9 +1,11 @@
 /** The time that a correct node needs for a backlog. It is measured on the disks and links, so a node cannot excuse itself. */
 import {
   calls,
+  type EventOrigin,
   entryOf,
   facts,
   requests,
+  responses,
   returns,
   sentRequests,
   starts,
@@ -14,7 +16,7 @@ import {
 import { Kind } from "#simulator/world"
 import { timing } from "../algorithm/config.ts"
 import { EventAppended, EventApplied, withReplays } from "../algorithm/facts.ts"
-import { Calls, Store } from "../algorithm/messages.ts"
+import { Calls, Store, Views } from "../algorithm/messages.ts"
 
 /**
  * Besides CPU time, an event costs one durable write, and the first event of a batch costs a round trip to the store. Returns a
@@ -125,4 +127,20 @@ export const observeLongRebuilds = ({
     if (outcome._tag === "unknown" && cpuMillis > timing.deadline - timing.request) long.add(id)
   })
   return long
+}
+
+interface OpenRebuild {
+  readonly view: string
+  readonly at: EventOrigin
+}
+
+/** Returns a function that gives the oldest request for a rebuild to which its node has not responded. A restart ends a rebuild too. */
+export const observeOpenRebuilds = (on: Watch["on"]): (() => OpenRebuild | undefined) => {
+  const open = new Map<string, OpenRebuild>()
+  on(requests(Views, "replay"), ({ request: { request: id, view } }, at) => void entryOf(open, id, { view, at }))
+  on(responses(Views, "replay"), ({ request }) => void open.delete(request.request))
+  on(starts, (_, { node }) => {
+    for (const [id, { at }] of open) if (at.node === node) open.delete(id)
+  })
+  return () => open.values().next().value
 }
