@@ -2,10 +2,11 @@
 import { mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
-import { breaks, holds, run, scenarioOf, shake } from "snowglobe"
+import { breaks, holds, scenarioOf, shake } from "snowglobe"
 import { afterAll, afterEach, beforeEach, describe, expect, it, vi } from "vitest"
-import { saveToCorpus, withTimeForCalls } from "#search"
-import { tokenOfRun, validateInput } from "#simulator/run"
+import { saveToCorpus } from "#search"
+import { withTimeForCalls } from "#search/report"
+import { run, tokenOfRun, validateInput } from "#simulator/run"
 import { endOf } from "#simulator/world"
 import { runCliInline } from "../cli/run-cli.ts"
 import { User } from "../ui/user.ts"
@@ -22,7 +23,8 @@ saveToCorpus(corpus, input, "unique", recorded.digest)
 afterAll(() => rmSync(corpus, { recursive: true }))
 
 const load = ["--load", join(import.meta.dirname, "unstarted-calls.fixtures.ts")]
-const replay = (issue: string) => runCliInline("replay", token, "--design", `issue=${issue}`, ...load)
+const replay = (issue: string, ...flags: string[]) =>
+  runCliInline("replay", token, "--design", `issue=${issue}`, ...load, ...flags)
 const inOneLine = (text: unknown) => `${text}`.replace(/\s+/g, " ")
 const printed = () => vi.mocked(console.info).mock.calls.join("\n")
 beforeEach(() => void vi.spyOn(console, "info").mockReturnValue())
@@ -36,7 +38,8 @@ const lastFrameWith = (issue: string) => {
   return user.screen
 }
 
-const moreTime = /the calls got .+ more, because this code is too slow to start them all/
+const slowInput = { ...input, design: { issue: "slow-counter" } }
+const moreTime = /this code is too slow to start all calls in the recorded time, so the clients had another/
 const caveat = "1 of the input's 2 calls never started."
 
 describe("slower code that still has the bug", () => {
@@ -55,9 +58,8 @@ describe("slower code that still has the bug", () => {
     expect(printed()).toMatch(moreTime)
   })
 
-  it("fails a test with the corpus, and the first run of a search", async () => {
+  it("fails a test with the corpus", async () => {
     await expect(holds(numbers, { corpus, numRuns: 0, design })).rejects.toThrow("1 was issued twice")
-    expect(shake(numbers, { corpus: [input], design, seed: 1, numRuns: 1 }).violation).toMatchObject({ run: -1 })
   })
 
   it("is still broken by the token", () => breaks(numbers, { token, design, invariant: "unique" }))
@@ -78,6 +80,33 @@ describe("a slow fix", () => {
     await holds(numbers, { token, design: { issue: "slow-counter" } })
     expect(printed()).toContain(`The violation is gone. ${caveat}`)
     expect(inOneLine(lastFrameWith("slow-counter"))).toContain(`The violation is gone. ${caveat}`)
+  })
+
+  it("is unknown if a limit stops the longer run", async () => {
+    const { events } = run(scenario, slowInput)
+    const { code, err } = await replay("slow-counter", "--max-events", `${events + 1}`)
+    expect([code, inOneLine(err)]).toEqual([2, expect.stringMatching(moreTime)])
+  })
+})
+
+describe("the input of the longer run", () => {
+  const longerOf = (changes: object) => withTimeForCalls(run(scenario, { ...slowInput, ...changes }))
+  const crash = { id: "f1", kind: "crash", target: "server", at: input.calmAt - 1 }
+
+  it("leaves out the calls and faults that come after the recorded faults have stopped", () => {
+    const at = input.calmAt + 1
+    const [first, second] = input.operations
+    expect(longerOf({ operations: [first, { ...second, at }] })).toBeUndefined()
+    const operations = [first, second, { ...second, id: "late", at }]
+    expect(longerOf({ operations, faults: [{ ...crash, at }] })).toMatchObject({
+      operations: [first, second],
+      faults: [],
+    })
+  })
+
+  it("ends a crash at its recorded time, unless its node never returns", () => {
+    expect(longerOf({ faults: [crash] })?.faults).toEqual([{ ...crash, for: 1 }])
+    expect(longerOf({ faults: [crash], core: [] })?.faults).toEqual([crash])
   })
 })
 

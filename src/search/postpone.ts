@@ -1,8 +1,6 @@
 /**
- * Fits the times of a saved input to code that has become slower.
- *
- * A fix may add a step to the start of a program, which would then refuse the first calls. Such an input is postponed. A delay changes the
- * input and can hide its bug, so no other input is. If the calls themselves are slower, they may get more time (`unstarted-calls.ts`).
+ * A fix may add a step to the start of a program, which would then refuse the first calls of a saved input. Such an input is postponed.
+ * A delay changes the input and can hide its bug, so no other input is.
  */
 import {
   earlinessOf,
@@ -14,7 +12,6 @@ import {
   type Scenario,
   withLongerWait,
 } from "#simulator/run"
-import { withTimeForCalls } from "./unstarted-calls.ts"
 
 /** Postpones an input by `micros` microseconds, except for the faults before its first call. It is undefined if there are no such faults. */
 export const postponeAfterStart = (input: Input, micros: number): Input | undefined => {
@@ -67,15 +64,13 @@ const shortestDelay = (scenario: Scenario, input: Input, enough: number): number
   return high * grain
 }
 
-/** Whether a saved input violates the invariant that it has violated before, or any if that one is not known. */
-const isStillViolated = (scenario: Scenario, saved: Input, { invariant, only }: SavedFor): boolean =>
-  runSaved(scenario, saved, only).invariants.some(
+/** A scripted call may be early on purpose. It stays if it still shows the violation, and otherwise moves as little as possible. */
+const scriptedDelay = (scenario: Scenario, saved: Input, early: number, { invariant, only }: SavedFor): number => {
+  const isStillViolated = runSaved(scenario, saved, only).invariants.some(
     ({ name, verdict }) => verdict === "violated" && name === (invariant ?? name),
   )
-
-/** A scripted call may be early on purpose. It stays if it still shows the violation, and otherwise moves as little as possible. */
-const scriptedDelay = (scenario: Scenario, saved: Input, early: number, checked: SavedFor): number =>
-  isStillViolated(scenario, saved, checked) ? 0 : shortestDelay(scenario, saved, early)
+  return isStillViolated ? 0 : shortestDelay(scenario, saved, early)
+}
 
 interface SavedFor {
   /** The invariant that the input has violated, if that is known. */
@@ -84,19 +79,9 @@ interface SavedFor {
   readonly only?: string | undefined
 }
 
-/** A saved input at the times at which its programs listen. */
-export const whenListening = (scenario: Scenario, saved: Input, checked: SavedFor): Input => {
+/** Prepares a saved input for a run of code that may have changed since. */
+export const prepareSaved = (scenario: Scenario, saved: Input, checked: SavedFor): Input => {
   const early = startDelayOf(scenario, saved, checked.only)
   const delay = early > 0 && hasScriptedTimes(scenario, saved) ? scriptedDelay(scenario, saved, early, checked) : early
   return delay === 0 ? saved : postponeSaved(scenario, saved, delay, checked.only)
 }
-
-/** A saved input with more time for its calls, if slower code would otherwise hide the violation. If not, it is that very object. */
-export const withNeededCalls = (scenario: Scenario, saved: Input, checked: SavedFor): Input => {
-  const longer = withTimeForCalls(runSaved(scenario, saved, checked.only))
-  return longer !== undefined && isStillViolated(scenario, longer, checked) ? longer : saved
-}
-
-/** Prepares a saved input for a run of code that may have changed since. */
-export const prepareSaved = (scenario: Scenario, saved: Input, checked: SavedFor): Input =>
-  withNeededCalls(scenario, whenListening(scenario, saved, checked), checked)

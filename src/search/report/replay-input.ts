@@ -1,5 +1,5 @@
-/** The input with which a recorded run is replayed. It has the recorded times, unless a fix has made a program slower. */
-import { postponeSaved, whenListening, withNeededCalls } from "#search"
+/** The input with which a recorded run is replayed. It has the recorded times, unless a fix has made a program start more slowly. */
+import { postponeSaved, prepareSaved } from "#search"
 import { firstCallOf, type Input, run, type SavedInput, type Scenario } from "#simulator/run"
 import { deepEqual, finish } from "#simulator/util"
 import { formatDuration } from "#simulator/world"
@@ -18,29 +18,21 @@ export const delayForDesign = (
   return finish(harmlessDelay(new Rerunner(scenario), input, invariant, needed)) ?? 0
 }
 
-const afterStart = (scenario: Scenario, recorded: SavedInput, changed: Input, only?: string): Input => {
+/** `changed` is the recorded input with the design to replay. The result is that very object if it needs no delay. */
+export const inputToReplay = (scenario: Scenario, recorded: SavedInput, changed: Input, only?: string): Input => {
   if (!scenario.system.needsPromises) return changed
   const { input, digest, invariant } = recorded
   const hasSameCode = run(scenario, input, { keep: "nothing" }).digest.startsWith(digest)
-  if (!hasSameCode) return whenListening(scenario, changed, { invariant, only })
+  if (!hasSameCode) return prepareSaved(scenario, changed, { invariant, only })
   // A call that was early in the recorded run may be early on purpose, so only another design can need a delay.
   const delay = deepEqual(changed.design, input.design) ? 0 : delayForDesign(scenario, input, changed, invariant)
   return delay === 0 ? changed : postponeSaved(scenario, changed, delay, only)
 }
 
-/** `changed` is the recorded input with the design to replay. The result is that very object if it needs no other times. */
-export const inputToReplay = (scenario: Scenario, recorded: SavedInput, changed: Input, only?: string): Input => {
-  const { invariant } = recorded
-  const input = afterStart(scenario, recorded, changed, only)
-  return invariant === undefined ? input : withNeededCalls(scenario, input, { invariant, only })
-}
-
-/** Says how a replay has changed the recorded times, if it has. */
-export const describeNewTimes = (recorded: Input, replayed: Input): string | undefined => {
-  if (recorded.operations.length === 0) return undefined
+/** Says that a replay has postponed its calls, if it has. */
+export const describePostponement = (recorded: Input, replayed: Input): string | undefined => {
   const delay = firstCallOf(replayed) - firstCallOf(recorded)
-  const extra = replayed.calmAt - recorded.calmAt - delay
-  const postponed = `the calls were postponed by ${formatDuration(delay)}, because they would have reached a program that does not listen yet`
-  const extended = `the calls got ${formatDuration(extra)} more, because this code is too slow to start them all in the recorded time`
-  return [...(delay > 0 ? [postponed] : []), ...(extra > 0 ? [extended] : [])].join("; ") || undefined
+  return delay > 0
+    ? `the calls were postponed by ${formatDuration(delay)}, because they would have reached a program that does not listen yet`
+    : undefined
 }

@@ -1,6 +1,6 @@
 import type { CorpusEntry } from "#search"
 import { prepareSaved, readCorpus, runSaved, withBatchDesign } from "#search"
-import { describeNewTimes, inputToReplay } from "#search/report"
+import { describePostponement, describeTimeForCalls, inputToReplay, longerCounterexampleOf } from "#search/report"
 import {
   type AnySystem,
   asReplay,
@@ -13,6 +13,7 @@ import {
   scenarioOf,
 } from "#simulator/run"
 import { escapeControls } from "#simulator/text"
+import { finish } from "#simulator/util"
 import { orThrow } from "./assertion.ts"
 import type { HoldsOptions } from "./holds-options.ts"
 
@@ -32,12 +33,25 @@ export type Recorded = ReturnType<typeof opened>["recorded"]
 
 type SavedOptions = Pick<HoldsOptions, "design" | "invariant">
 
-/** An input of a corpus as a search runs it: under the design of the options, and at times that fit the code. */
+const inform = ({ name }: Scenario, text: string): void => console.info(escapeControls(`snowglobe: ${name}: ${text}`))
+
+/** The input of a counterexample, with more time for its calls if slower code would otherwise hide the violation. */
+const withNeededTime = (scenario: Scenario, { input, invariant }: StoredInput, only: string | undefined): Input => {
+  if (invariant === undefined || (only ?? invariant) !== invariant) return input
+  const longer = finish(longerCounterexampleOf(runSaved(scenario, input, only), invariant))
+  if (longer !== undefined) inform(scenario, describeTimeForCalls(input, longer))
+  return longer ?? input
+}
+
+/** An input of a corpus as a test runs it: under the design of the options, and at times that fit the code. */
 export const inputToRun = (
   scenario: Scenario,
   { input, invariant }: CorpusEntry,
   { design = {}, invariant: only }: SavedOptions,
-): Input => prepareSaved(scenario, withBatchDesign(scenario, input, design), { invariant, only })
+): Input => {
+  const prepared = prepareSaved(scenario, withBatchDesign(scenario, input, design), { invariant, only })
+  return withNeededTime(scenario, { input: prepared, invariant }, only)
+}
 
 /** The input of a token, as `snowglobe replay` runs it. */
 export const inputOfToken = (
@@ -46,9 +60,9 @@ export const inputOfToken = (
   { design = {}, invariant }: SavedOptions,
 ): Input => {
   const input = inputToReplay(scenario, recorded, withBatchDesign(scenario, recorded.input, design), invariant)
-  const newTimes = describeNewTimes(recorded.input, input)
-  if (newTimes !== undefined) console.info(escapeControls(`snowglobe: ${scenario.name}: ${newTimes}`))
-  return input
+  const postponement = describePostponement(recorded.input, input)
+  if (postponement !== undefined) inform(scenario, postponement)
+  return withNeededTime(scenario, { input, invariant: recorded.invariant }, invariant)
 }
 
 export type StoredInput = Pick<CorpusEntry, "input" | "invariant">

@@ -1,8 +1,15 @@
 /** A change of the design or the parameters of a session's input, and why it may be impossible. */
 
-import { withChange } from "#search/report"
+import { violatesAgain, withChange, withTimeForCalls } from "#search/report"
 import type { Design, ParameterValues } from "#simulator/kit"
-import { type Input, resizeInput, type Scenario, validateDesignAndSize, validateInput } from "#simulator/run"
+import {
+  type Input,
+  type RunResult,
+  resizeInput,
+  type Scenario,
+  validateDesignAndSize,
+  validateInput,
+} from "#simulator/run"
 import { type Action, inputOf } from "./actions.ts"
 
 /** An input with other design values or parameters. */
@@ -11,6 +18,17 @@ export const redesigned = (scenario: Scenario, origin: Input, change: Design): I
   const earlier = Object.entries(origin.size).map(([name, value]) => [name, `${value}`])
   return withChange(scenario, origin, { ...Object.fromEntries(earlier), ...change })
 }
+
+/** Runs an input in the background, and passes on its result. */
+type TryOut = (input: Input, done: (result: RunResult) => void) => void
+
+/** Passes on a counterexample with another design. It has more time for its calls if a slower design would otherwise hide the violation. */
+export const chooseTimes = (input: Input, invariant: string, tryOut: TryOut, done: (input: Input) => void): void =>
+  tryOut(input, (short) => {
+    const longer = withTimeForCalls(short)
+    if (longer === undefined) done(input)
+    else tryOut(longer, (result) => done(violatesAgain(result, invariant) ? longer : input))
+  })
 
 /** Says why an input cannot run with these parameter values, given the `operations` of its script and the user's `actions`. */
 export const whyNotResizable = (

@@ -2,7 +2,7 @@
 /** The run that a page plays: it is simulated with the user's changes, and its views and its card are computed in the background. */
 
 import { agreesWith, type Passage, violationAt, withRunClock } from "#lessons"
-import { cardInSteps, failingWithAllCalls, viewsInSteps, withChange } from "#search/report"
+import { cardInSteps, longerCounterexampleOf, viewsInSteps, withChange } from "#search/report"
 import type { Card, CardView, Input, Scenario } from "#simulator/run"
 import { deepEqual } from "#simulator/util"
 import { isTimed } from "#ui/diagrams"
@@ -49,7 +49,7 @@ interface Current {
   isFix?: true | undefined
   isExplaining?: true
   isCompared?: true
-  isConfirming?: true
+  areCallsChecked?: true
   command?: string
 }
 
@@ -281,13 +281,13 @@ export class PagePlayback {
   }
 
   /** If the run has passed only because its design is too slow to start all calls, continues with one that gives them time. */
-  #confirm(current: Current): void {
+  #checkUnstartedCalls(current: Current): void {
     const { pageRun, stops, after } = current.scene
     const { result, counterexampleTo } = pageRun
-    if (result === undefined || counterexampleTo === undefined || current.isConfirming) return
-    current.isConfirming = true
+    if (result === undefined || counterexampleTo === undefined || current.areCallsChecked) return
+    current.areCallsChecked = true
     inBackground(
-      failingWithAllCalls(result, counterexampleTo),
+      longerCounterexampleOf(result, counterexampleTo),
       () => this.current === current,
       (longer) => longer && this.#run(longer, { stops, after, counterexampleTo }, this.shown.from, true),
     )
@@ -319,7 +319,7 @@ export class PagePlayback {
   /** Checks and explains the run, once it has been simulated to its end. */
   conclude(): void {
     this.#compare(this.current)
-    this.#confirm(this.current)
+    this.#checkUnstartedCalls(this.current)
     this.#explain(this.current)
   }
 

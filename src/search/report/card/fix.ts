@@ -1,6 +1,5 @@
 /** Finds the fix of a violation by rerunning its input under other designs. A fix violates nothing, and is declared correct. */
 
-import { withTimeForCalls } from "#search"
 import { type Design, declarationOf, isCorrect, parseDesign, spellDesign, violatedBy } from "#simulator/kit"
 import {
   addedInvariantsOf,
@@ -17,7 +16,8 @@ import {
   validateDesignAndSize,
 } from "#simulator/run"
 import type { Interruptible } from "#simulator/util"
-import { Rerunner, violationsOf } from "./rerunner.ts"
+import { withTimeForCalls } from "../unstarted-calls.ts"
+import { type Rerunner, violationsOf } from "./rerunner.ts"
 import { failsDuringStart, harmlessDelay, neededDelay } from "./start-delay.ts"
 
 /**
@@ -117,14 +117,19 @@ const outcomeOf = (result: RunResult, invariant: string, ifItHolds: Outcome): Ou
   return outcome === "avoided" && ifItHolds === "passes" ? "avoids" : "unchecked"
 }
 
-/** If a run has passed only because it was too slow to start all its calls, the input that gives them time and violates the invariant. */
-export function* failingWithAllCalls(
+const isFix = ({ outcome }: Attempt): boolean => outcome === "passes" || outcome === "avoids"
+
+/** A fix must also pass the calls that it was too slow to start. It returns undefined if the event budget is used up. */
+function* withAllCalls(
+  rerunner: Rerunner,
+  tried: Attempt,
   result: RunResult,
   invariant: string,
-  rerunner = new Rerunner(result.scenario),
-): Interruptible<Input | undefined> {
-  const longer = withTimeForCalls(result)
-  return longer !== undefined && (yield* rerunner.violates(longer, invariant)) ? longer : undefined
+): Interruptible<Attempt | undefined> {
+  const longer = isFix(tried) ? withTimeForCalls(result) : undefined
+  const fails = longer !== undefined && (yield* rerunner.violates(longer, invariant))
+  if (fails === undefined) return undefined
+  return fails ? { ...tried, outcome: "fails", violated: invariant } : tried
 }
 
 /**
@@ -216,11 +221,10 @@ export function* findFix(
       const postponed = postponeInput(changed, delay)
       const result = yield* declared === "passes" ? runIfCorrect(postponed) : check(postponed)
       if (result === undefined) return undefined
-      const hasFailedCalls = result.calls.succeeded < result.calls.started
-      if ((yield* failingWithAllCalls(result, invariant, rerunner)) !== undefined)
-        return { change, delay, outcome: "fails", violated: invariant, hasFailedCalls }
       const [violated = flaw] = violationsOf(result)
-      return { change, delay, outcome: outcomeOf(result, invariant, declared), violated, hasFailedCalls }
+      const hasFailedCalls = result.calls.succeeded < result.calls.started
+      const tried = { change, delay, outcome: outcomeOf(result, invariant, declared), violated, hasFailedCalls }
+      return yield* withAllCalls(rerunner, tried, result, invariant)
     }
     return yield* attemptWhenReady(rerunner, input, changed, invariant, after)
   }
@@ -239,7 +243,7 @@ export function* findFix(
   for (const [nth, change] of candidates.entries()) {
     const tried = yield* attempt(change, runCandidate)
     if (tried === undefined) break
-    if (tried.outcome === "passes" || tried.outcome === "avoids")
+    if (isFix(tried))
       return { fix: change, delay: tried.delay, others: yield* alternativesTo(change, candidates.slice(nth + 1)) }
     others.push(tried)
   }
