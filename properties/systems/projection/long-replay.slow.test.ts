@@ -36,3 +36,12 @@ it("the correct design violates nothing while its log grows beyond what a rebuil
   expect(outcomes).toContain("unknown")
   expect(violated(result)).toEqual([])
 })
+
+it("a slow rebuild that is still within its time at the end of a run violates nothing", () => {
+  const add = (at: number, nth: number) => ({ at, client: 1, call: { _tag: "add", payment: nth % 4, euros: 5 } })
+  const rebuild = { at: 20_200, client: 2, call: { _tag: "rebuild", view: 0 } }
+  const script = { calls: [every(250, 80, add, 100), rebuild], calmAt: 20_500, until: 30_500 }
+  const scenario = defineScenario({ system: projection, parameters: { work: 200 }, script })
+  const result = run(scenario, scenario.script(1), { digest: false, metrics: false })
+  expect([result.outcome, violated(result)]).toEqual(["horizon", []])
+})

@@ -4,6 +4,7 @@ import {
   type EventOrigin,
   entryOf,
   facts,
+  latest,
   requests,
   responses,
   returns,
@@ -51,28 +52,34 @@ export const observeWaits = (on: Watch["on"]): ((node: string) => number) => {
   }
 }
 
+/** Returns a function that gives the position of the last event in the log. */
+const observeHead = (on: Watch["on"]): (() => number) => {
+  let head = 0
+  on(withReplays(EventAppended), ({ event }) => {
+    head = Math.max(head, event.position)
+  })
+  return () => head
+}
+
 /** The queries whose view has spent half of the client's deadline on events from before the call. */
 export const observeQueriesBehindBacklog = ({
   on,
   parameters: { views = 0, work = 0 },
 }: Pick<Watch, "on" | "parameters">): ReadonlySet<string> => {
   const takeWait = observeWaits(on)
-  let head = 0
-  on(withReplays(EventAppended), ({ event }) => {
-    head = Math.max(head, event.position)
-  })
+  const head = observeHead(on)
   /** The latest query of each client. */
-  const latest = new Map<
+  const queries = new Map<
     string,
     { readonly id: string; readonly view: string; readonly head: number; waited: number }
   >()
   const delayed = new Set<string>()
   on(calls(Calls, "show"), ({ id, call }, { node }) => {
-    latest.set(node, { id, view: `p${(call.view % views) + 1}`, head, waited: 0 })
+    queries.set(node, { id, view: `p${(call.view % views) + 1}`, head: head(), waited: 0 })
   })
   on(facts(EventApplied), ({ view, position }, { node }) => {
     const millis = work * views + takeWait(node)
-    for (const query of latest.values()) {
+    for (const query of queries.values()) {
       if (query.view !== view || query.head < position) continue
       query.waited += millis
       if (query.waited > timing.deadline / 2) delayed.add(query.id)
@@ -118,12 +125,9 @@ export const observeLongRebuilds = ({
   parameters: { work = 0, views = 1 },
 }: Pick<Watch, "on" | "parameters">): ReadonlySet<string> => {
   const long = new Set<string>()
-  let head = 0
-  on(withReplays(EventAppended), ({ event }) => {
-    head = Math.max(head, event.position)
-  })
+  const head = observeHead(on)
   on(returns(Calls, "rebuild"), ({ id, call, outcome }) => {
-    const cpuMillis = head * work * ((call.view % views) + 1)
+    const cpuMillis = head() * work * ((call.view % views) + 1)
     if (outcome._tag === "unknown" && cpuMillis > timing.deadline - timing.request) long.add(id)
   })
   return long
@@ -134,13 +138,28 @@ interface OpenRebuild {
   readonly at: EventOrigin
 }
 
-/** Returns a function that gives the oldest request for a rebuild to which its node has not responded. A restart ends a rebuild too. */
-export const observeOpenRebuilds = (on: Watch["on"]): (() => OpenRebuild | undefined) => {
+/**
+ * Returns a function that gives the oldest request for a rebuild to which its node has not responded. A restart ends a rebuild too.
+ * A rebuild is overdue once it has had the time to read and fold the whole log without faults. It gets every other turn on its CPU.
+ */
+export const observeOpenRebuilds = ({
+  on,
+  now,
+  parameters: { work = 0, views = 1, batch = 1 },
+}: Pick<Watch, "on" | "now" | "parameters">): (() => (OpenRebuild & { readonly isOverdue: boolean }) | undefined) => {
   const open = new Map<string, OpenRebuild>()
   on(requests(Views, "replay"), ({ request: { request: id, view } }, at) => void entryOf(open, id, { view, at }))
   on(responses(Views, "replay"), ({ request }) => void open.delete(request.request))
   on(starts, (_, { node }) => {
     for (const [id, { at }] of open) if (at.node === node) open.delete(id)
   })
-  return () => open.values().next().value
+  const head = observeHead(on)
+  const calm = latest(on, traceEntries(Kind.calm))
+  return () => {
+    const [oldest] = open.values()
+    if (oldest === undefined) return undefined
+    const since = Math.max(oldest.at.time, calm()?.at.time ?? 0)
+    const needed = timing.deadline + head() * (2 * work * views + timing.request / batch)
+    return { ...oldest, isOverdue: now() - since > needed }
+  }
 }
