@@ -37,11 +37,15 @@ it("the correct design violates nothing while its log grows beyond what a rebuil
   expect(violated(result)).toEqual([])
 })
 
-it("a slow rebuild that is still within its time at the end of a run violates nothing", () => {
+it.for([
+  { view: "keeps up", work: 200, events: 80, gap: 250, recovery: 10_000 },
+  { view: "has a backlog", work: 1000, events: 30, gap: 800, recovery: 26_000 },
+])("a slow rebuild beside a view that $view may outlast the run", ({ work, events, gap, recovery }) => {
   const add = (at: number, nth: number) => ({ at, client: 1, call: { _tag: "add", payment: nth % 4, euros: 5 } })
-  const rebuild = { at: 20_200, client: 2, call: { _tag: "rebuild", view: 0 } }
-  const script = { calls: [every(250, 80, add, 100), rebuild], calmAt: 20_500, until: 30_500 }
-  const scenario = defineScenario({ system: projection, parameters: { work: 200 }, script })
+  const rebuild = { at: events * gap + 200, client: 2, call: { _tag: "rebuild", view: 0 } }
+  const calmAt = events * gap + 500
+  const script = { calls: [every(gap, events, add, 100), rebuild], calmAt, until: calmAt + recovery }
+  const scenario = defineScenario({ system: projection, parameters: { work }, script })
   const result = run(scenario, scenario.script(1), { digest: false, metrics: false })
   expect([result.outcome, violated(result)]).toEqual(["horizon", []])
 })

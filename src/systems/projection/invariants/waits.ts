@@ -138,21 +138,27 @@ interface OpenRebuild {
   readonly at: EventOrigin
 }
 
-/**
- * Returns a function that gives the oldest request for a rebuild to which its node has not responded. A restart ends a rebuild too.
- * A rebuild is overdue once it has had the time to read and fold the whole log without faults. It gets every other turn on its CPU.
- */
-export const observeOpenRebuilds = ({
-  on,
-  now,
-  parameters: { work = 0, views = 1, batch = 1 },
-}: Pick<Watch, "on" | "now" | "parameters">): (() => (OpenRebuild & { readonly isOverdue: boolean }) | undefined) => {
+/** The requests for a rebuild to which their node has not responded, oldest first. A restart ends a rebuild too. */
+export const observeOpenRebuilds = (on: Watch["on"]): ReadonlyMap<string, OpenRebuild> => {
   const open = new Map<string, OpenRebuild>()
   on(requests(Views, "replay"), ({ request: { request: id, view } }, at) => void entryOf(open, id, { view, at }))
   on(responses(Views, "replay"), ({ request }) => void open.delete(request.request))
   on(starts, (_, { node }) => {
     for (const [id, { at }] of open) if (at.node === node) open.delete(id)
   })
+  return open
+}
+
+/**
+ * Returns a function that gives the oldest open rebuild. It is overdue once it has had the time to read and fold the whole log without
+ * faults. It gets every other turn on its CPU.
+ */
+export const observeOldestRebuild = ({
+  on,
+  now,
+  parameters: { work = 0, views = 1, batch = 1 },
+}: Pick<Watch, "on" | "now" | "parameters">): (() => (OpenRebuild & { readonly isOverdue: boolean }) | undefined) => {
+  const open = observeOpenRebuilds(on)
   const head = observeHead(on)
   const calm = latest(on, traceEntries(Kind.calm))
   return () => {
