@@ -33,6 +33,14 @@ describe("a violation", () => {
     expect(violationIn(operations)).toBe(expected)
   })
 
+  it.each([
+    ["read", read(3, 4, 20)],
+    ["compare-and-set", cas(3, 4, 4, 20)],
+  ])("is not blamed on a slow %s that has seen a later write", (_, slow) => {
+    const stale = [write(1, 1, 8), read(1, 2, 3), read(0, 5, 6)]
+    expect(violationIn([...stale, write(3, 10, 11), slow])).toBe("stale read: write 1, read → 1, read → 0")
+  })
+
   it("among 4,000 operations is shrunk to 3", () => {
     const correct = times(2000, (i) => write(i, 4 * i, 4 * i + 1)).concat(
       times(2000, (i) => read(i, 4 * i + 2, 4 * i + 3)),
