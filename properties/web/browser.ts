@@ -91,6 +91,18 @@ const settledBox = (element: string) => `(async () => {
   }
 })()`
 
+/**
+ * An expression that waits for the next click, and gives whether the element is still at that point. A run that pauses can add text above
+ * the element at any time. The page does not get a click that has missed, because it might press another button.
+ */
+const nextClickHits = (element: string, { x, y }: { x: number; y: number }) => `new Promise((done) =>
+  addEventListener("click", (event) => {
+    const box = (${element})?.getBoundingClientRect()
+    const hasMoved = box !== undefined && (${x} < box.left || ${x} > box.right || ${y} < box.top || ${y} > box.bottom)
+    if (hasMoved) event.stopPropagation(), event.preventDefault()
+    done(!hasMoved)
+  }, { once: true, capture: true }))`
+
 /** If the browser dies, every pending and later request fails. */
 export const openBrowser = async (command = chromium ?? ""): Promise<Browser> => {
   const profile = mkdtempSync(join(tmpdir(), "snowglobe-chromium-"))
@@ -186,16 +198,14 @@ export const openBrowser = async (command = chromium ?? ""): Promise<Browser> =>
       for (const type of ["mousePressed", "mouseReleased"])
         await send("Input.dispatchMouseEvent", { type, ...click }, sessionId)
     }
-    const touch = async (expression: string) => {
+    const touch = async (expression: string): Promise<void> => {
       await send("Emulation.setTouchEmulationEnabled", { enabled: true }, sessionId)
       const point = await middleOf(expression)
-      await evaluate(
-        `void (window.clicked = new Promise((done) => addEventListener("click", () => done(), { once: true, capture: true })))`,
-      )
+      await evaluate(`void (window.hasHit = ${nextClickHits(expression, point)})`)
       await send("Input.dispatchTouchEvent", { type: "touchStart", touchPoints: [point] }, sessionId)
       await send("Input.dispatchTouchEvent", { type: "touchEnd", touchPoints: [] }, sessionId)
       // The browser turns the touch into a click a little later.
-      await evaluate("window.clicked")
+      if ((await evaluate("window.hasHit")) !== true) await touch(expression)
     }
     const type = async (key: string) => {
       for (const type of ["keyDown", "keyUp"])
