@@ -19,7 +19,10 @@ it("stays linearizable while its processes are killed", () => {
 })
 
 it("returns stale reads on real hardware too under read=any", () => {
-  const { status, stdout } = runCluster(30, "--design", "read=any")
+  // A stale read takes about 6 s to occur, and a slower machine makes fewer calls.
+  let result = runCluster(30, "--design", "read=any")
+  for (let retries = 5; result.status === 0 && retries > 0; retries--) result = runCluster(30, "--design", "read=any")
+  const { status, stdout } = result
   expect(stdout).toContain("stale read")
   expect(status).toBe(1)
 })
