@@ -204,8 +204,8 @@ export const openBrowser = async (command = chromium ?? ""): Promise<Browser> =>
       await evaluate(`void (window.hasHit = ${nextClickHits(expression, point)})`)
       await send("Input.dispatchTouchEvent", { type: "touchStart", touchPoints: [point] }, sessionId)
       await send("Input.dispatchTouchEvent", { type: "touchEnd", touchPoints: [] }, sessionId)
-      // The browser turns the touch into a click a little later.
-      if ((await evaluate("window.hasHit")) !== true) await touch(expression)
+      // The browser turns the touch into a click a little later. After a click on a link, the new document has no result.
+      if ((await evaluate("window.hasHit")) === false) await touch(expression)
     }
     const type = async (key: string) => {
       for (const type of ["keyDown", "keyUp"])
