@@ -104,7 +104,8 @@ describe("the report of the smallest counterexample", () => {
     expect(lines.at(-3)).toBe(`replay  ${report.replay}`)
     expect(lines.at(-2)).toContain(`--tui --at ${Math.ceil(report.rule.at / 1000)}ms`)
     expect(lines.at(-1)).toMatch(/^build {3}snowglobe 9\.9\.9 · format 1 · digest [0-9a-f]{8} · run twice, same trace$/)
-    expect(lines.filter((line) => isToPaste(line) && !line.startsWith("shrink"))).toHaveLength(1)
+    const commands = lines.filter(isToPaste).map((line) => line.slice(line.indexOf("npx")))
+    expect(commands).toEqual(report.shrink === undefined ? [report.replay] : [report.shrink, report.replay])
     expect(formatReport(report).slice(-2)).toEqual([lines.at(-3), `${lines.at(-2)}, or --verbose for details`])
   })
 
