@@ -1,7 +1,8 @@
 /** Tests the evidence of a violation, the budget, and histories that are long or have many timeouts. */
 import { describe, expect, it } from "vitest"
-import { type CasRegisterInput, casRegister, checkLinearizable, listAppend } from "#simulator/consistency"
+import { type CasRegisterInput, casRegister, checkLinearizable, empty, listAppend, queue } from "#simulator/consistency"
 import type { ListAppendInput } from "../../../../src/simulator/consistency/linearizable/models/list-append.ts"
+import type { QueueInput } from "../../../../src/simulator/consistency/linearizable/models/queue.ts"
 import { buildHistory, hardCasHistory, type OperationSpec, times } from "./build-history.ts"
 
 type Spec = OperationSpec<CasRegisterInput>
@@ -39,6 +40,21 @@ describe("a violation", () => {
   ])("is not blamed on a slow %s that has seen a later write", (_, slow) => {
     const stale = [write(1, 1, 8), read(1, 2, 3), read(0, 5, 6)]
     expect(violationIn([...stale, write(3, 10, 11), slow])).toBe("stale read: write 1, read → 1, read → 0")
+  })
+
+  it("of a queue keeps its cause beside a slow dequeue that has seen a later enqueue", () => {
+    const history = buildHistory<QueueInput>([
+      ["a", { _tag: "enqueue", value: 1 }, 3, 7],
+      ["b", { _tag: "dequeue" }, 12, 36, 2],
+      ["c", { _tag: "dequeue" }, 15, 16, empty],
+      ["a", { _tag: "enqueue", value: 2 }, 18, 20],
+    ])
+    expect(checkLinearizable(queue(), history)).toMatchObject({ evidence: history.slice(0, 3) })
+  })
+
+  it("is called a stale read only if an earlier call would make its evidence legal", () => {
+    const failed: Spec = ["f", { _tag: "cas", expected: 1, value: 2 }, 8, 11, false]
+    expect(violationIn([cas(0, 1, 3, 5), failed, cas(0, 3, 11, 31)])).toMatch(/^impossible order/)
   })
 
   it("among 4,000 operations is shrunk to 3", () => {
