@@ -6,6 +6,7 @@ import { scenarioNamed } from "#systems"
 import { Calls } from "../../../src/systems/projection/algorithm/messages.ts"
 import { projection } from "../../../src/systems/projection/index.ts"
 import { violated } from "../play.ts"
+import { writesDuringLongRebuild } from "./mutant-scripts.ts"
 
 it.for([
   { cost: "a sync for each event", events: 1000, parameters: {}, topology: {} },
@@ -40,12 +41,21 @@ it("the correct design violates nothing while its log grows beyond what a rebuil
 it.for([
   { view: "keeps up", work: 200, events: 80, gap: 250, recovery: 10_000 },
   { view: "has a backlog", work: 1000, events: 30, gap: 800, recovery: 26_000 },
-])("a slow rebuild beside a view that $view may outlast the run", ({ work, events, gap, recovery }) => {
-  const add = (at: number, nth: number) => ({ at, client: 1, call: { _tag: "add", payment: nth % 4, euros: 5 } })
-  const rebuild = { at: events * gap + 200, client: 2, call: { _tag: "rebuild", view: 0 } }
-  const calmAt = events * gap + 500
-  const script = { calls: [every(gap, events, add, 100), rebuild], calmAt, until: calmAt + recovery }
-  const scenario = defineScenario({ system: projection, parameters: { work }, script })
-  const result = run(scenario, scenario.script(1), { digest: false, metrics: false })
-  expect([result.outcome, violated(result)]).toEqual(["horizon", []])
+])(
+  "a slow rebuild beside a view that $view may outlast the run, which leaves views-converge undecided",
+  ({ work, events, gap, recovery }) => {
+    const add = (at: number, nth: number) => ({ at, client: 1, call: { _tag: "add", payment: nth % 4, euros: 5 } })
+    const rebuild = { at: events * gap + 200, client: 2, call: { _tag: "rebuild", view: 0 } }
+    const calmAt = events * gap + 500
+    const script = { calls: [every(gap, events, add, 100), rebuild], calmAt, until: calmAt + recovery }
+    const scenario = defineScenario({ system: projection, parameters: { work }, script })
+    const result = run(scenario, scenario.script(1), { digest: false, metrics: false })
+    expect([result.outcome, violated(result)]).toEqual(["horizon", []])
+    expect(result.invariants.find(({ name }) => name === "views-converge")?.verdict).toBe("unknown")
+  },
+)
+
+it("a live view that shares its CPU with a long rebuild violates nothing", () => {
+  const result = run(writesDuringLongRebuild, writesDuringLongRebuild.script(1), { digest: false, metrics: false })
+  expect([result.outcome, violated(result)]).toEqual(["done", []])
 })
