@@ -34,7 +34,7 @@ interface ProtocolMessage {
     readonly metrics?: readonly { readonly name: string; readonly value: number }[]
   }
   readonly error?: { readonly message: string }
-  readonly params?: unknown
+  readonly params?: { readonly payload?: string }
 }
 
 export interface Page {
@@ -91,17 +91,22 @@ const settledBox = (element: string) => `(async () => {
   }
 })()`
 
+interface Point {
+  readonly x: number
+  readonly y: number
+}
+
 /**
- * An expression that waits for the next click, and gives whether the element is still at that point. A run that pauses can add text above
- * the element at any time. The page does not get a click that has missed, because it might press another button.
+ * An expression that reports at the next click whether the element is still at that point. A run that pauses can add text above the element
+ * at any time. The page does not get a click that has missed, because it might press another button. The report leaves during the click,
+ * because a link may replace the document before any later request.
  */
-const nextClickHits = (element: string, { x, y }: { x: number; y: number }) => `new Promise((done) =>
-  addEventListener("click", (event) => {
-    const box = (${element})?.getBoundingClientRect()
-    const hasMoved = box !== undefined && (${x} < box.left || ${x} > box.right || ${y} < box.top || ${y} > box.bottom)
-    if (hasMoved) event.stopPropagation(), event.preventDefault()
-    done(!hasMoved)
-  }, { once: true, capture: true }))`
+const reportNextClick = (element: string, { x, y }: Point) => `addEventListener("click", (event) => {
+  const box = (${element})?.getBoundingClientRect()
+  const hasMoved = box !== undefined && (${x} < box.left || ${x} > box.right || ${y} < box.top || ${y} > box.bottom)
+  if (hasMoved) event.stopPropagation(), event.preventDefault()
+  reportClick(hasMoved ? "missed" : "hit")
+}, { once: true, capture: true })`
 
 /** If the browser dies, every pending and later request fails. */
 export const openBrowser = async (command = chromium ?? ""): Promise<Browser> => {
@@ -131,10 +136,13 @@ export const openBrowser = async (command = chromium ?? ""): Promise<Browser> =>
   await unlessDead(new Promise((resolve) => socket.addEventListener("open", resolve)))
   const waiting = new Map<number, (answer: ProtocolMessage) => void>()
   const events: ProtocolMessage[] = []
+  /** The callback of each page for its next call of `reportClick`. */
+  const clickListeners = new Map<string | undefined, (report: string | undefined) => void>()
   socket.addEventListener("message", ({ data }) => {
     const answer: ProtocolMessage = JSON.parse(String(data))
-    if (answer.id === undefined) events.push(answer)
-    else waiting.get(answer.id)?.(answer)
+    if (answer.id !== undefined) waiting.get(answer.id)?.(answer)
+    else if (answer.method === "Runtime.bindingCalled") clickListeners.get(answer.sessionId)?.(answer.params?.payload)
+    else events.push(answer)
   })
   let lastId = 0
   const send = async (method: string, params: object, sessionId?: string) => {
@@ -154,6 +162,7 @@ export const openBrowser = async (command = chromium ?? ""): Promise<Browser> =>
       await send(`${domain}.enable`, {}, sessionId)
     const features = [{ name: "prefers-reduced-motion", value: isStill ? "reduce" : "" }]
     await send("Emulation.setEmulatedMedia", { features }, sessionId)
+    await send("Runtime.addBinding", { name: "reportClick" }, sessionId)
     await send("Page.addScriptToEvaluateOnNewDocument", { source: prelude }, sessionId)
     await send("Page.navigate", { url: pathToFileURL(file).href }, sessionId)
     const evaluate = async (expression: string) => {
@@ -188,24 +197,31 @@ export const openBrowser = async (command = chromium ?? ""): Promise<Browser> =>
       )
       await evaluate(nextFrames)
     }
-    const middleOf = async (expression: string) => {
+    const middleOf = async (expression: string): Promise<Point> => {
       const box = await evaluate(settledBox(expression))
       const { x, y, width, height } = box as Readonly<Record<"x" | "y" | "width" | "height", number>>
       return { x: x + width / 2, y: y + height / 2 }
     }
-    const tap = async (expression: string) => {
-      const click = { ...(await middleOf(expression)), button: "left", clickCount: 1 }
-      for (const type of ["mousePressed", "mouseReleased"])
-        await send("Input.dispatchMouseEvent", { type, ...click }, sessionId)
-    }
-    const touch = async (expression: string): Promise<void> => {
-      await send("Emulation.setTouchEmulationEnabled", { enabled: true }, sessionId)
+    /** Presses the middle of an element, and again until a click has hit it. */
+    const click = async (expression: string, press: (point: Point) => Promise<void>): Promise<void> => {
       const point = await middleOf(expression)
-      await evaluate(`void (window.hasHit = ${nextClickHits(expression, point)})`)
-      await send("Input.dispatchTouchEvent", { type: "touchStart", touchPoints: [point] }, sessionId)
-      await send("Input.dispatchTouchEvent", { type: "touchEnd", touchPoints: [] }, sessionId)
-      // The browser turns the touch into a click a little later. After a click on a link, the new document has no result.
-      if ((await evaluate("window.hasHit")) === false) await touch(expression)
+      const report = new Promise((resolve) => clickListeners.set(sessionId, resolve))
+      await evaluate(reportNextClick(expression, point))
+      // Chromium may never acknowledge a press that replaces the document, so only the report or an error ends the wait.
+      const outcome = await Promise.race([report, press(point).then(() => unlessDead(report))])
+      if (outcome === "missed") await click(expression, press)
+    }
+    const tap = (expression: string) =>
+      click(expression, async (point) => {
+        for (const type of ["mousePressed", "mouseReleased"])
+          await send("Input.dispatchMouseEvent", { type, ...point, button: "left", clickCount: 1 }, sessionId)
+      })
+    const touch = async (expression: string) => {
+      await send("Emulation.setTouchEmulationEnabled", { enabled: true }, sessionId)
+      await click(expression, async (point) => {
+        await send("Input.dispatchTouchEvent", { type: "touchStart", touchPoints: [point] }, sessionId)
+        await send("Input.dispatchTouchEvent", { type: "touchEnd", touchPoints: [] }, sessionId)
+      })
     }
     const type = async (key: string) => {
       for (const type of ["keyDown", "keyUp"])
