@@ -50,4 +50,16 @@ describe.skipIf(chromium === undefined).each(["tap", "touch"] as const)("a %s", 
     await page[press](byId("target"))
     expect(await page.evaluate("document.title")).toBe("target")
   })
+
+  it("is repeated if its button was replaced before the release", async () => {
+    const page = await open(`<body onclick="document.title += event.target.id"><button id="target">Play</button>
+      <script>addEventListener("mousedown", () => target.replaceWith(target.cloneNode(true)), { once: true })</script>`)
+    await page[press](byId("target"))
+    expect(await page.evaluate("document.title")).toBe("target")
+  })
+
+  it("is an error if its button is disabled", async () => {
+    const page = await open(`<button id="target" disabled>Play</button>`)
+    await expect(page[press](byId("target"))).rejects.toThrow("is disabled")
+  })
 })

@@ -31,6 +31,7 @@ interface ProtocolMessage {
   readonly method?: string
   readonly result?: Readonly<Record<string, string>> & {
     readonly result?: { readonly value?: unknown }
+    readonly entries?: readonly { readonly id: number }[]
     readonly metrics?: readonly { readonly name: string; readonly value: number }[]
   }
   readonly error?: { readonly message: string }
@@ -52,6 +53,10 @@ export interface Page {
   readonly type: (key: string) => Promise<void>
   /** Loads the page again, and waits until the old document is gone. */
   readonly reload: () => Promise<void>
+  /** Like `reload`, but loads another file, which shares the page's storage. */
+  readonly visit: (file: string) => Promise<void>
+  /** Like `reload`, but returns to the previous document, as the browser's back button does. */
+  readonly back: () => Promise<void>
   /** Closes the page, which otherwise keeps its timers until the browser ends. */
   readonly close: () => Promise<void>
   /** The CPU time of the page's main thread so far. */
@@ -97,15 +102,24 @@ interface Point {
 }
 
 /**
- * An expression that reports at the next click whether the element is still at that point. A run that pauses can add text above the element
- * at any time. The page does not get a click that has missed, because it might press another button. The report leaves during the click,
- * because a link may replace the document before any later request.
+ * An expression that reports whether the next press clicks the element. A run that pauses can move or replace the element at any time.
+ * The page does not get a click that has missed, because it might press another button. The report leaves during the click, because
+ * a link may replace the document before any later request.
  */
-const reportNextClick = (element: string, { x, y }: Point) => `addEventListener("click", (event) => {
-  const box = (${element})?.getBoundingClientRect()
-  const hasMoved = box !== undefined && (${x} < box.left || ${x} > box.right || ${y} < box.top || ${y} > box.bottom)
-  if (hasMoved) event.stopPropagation(), event.preventDefault()
-  reportClick(hasMoved ? "missed" : "hit")
+const reportNextClick = (element: string, { x, y }: Point) => `addEventListener("mouseup", () => {
+  // A click follows in the same task, or not at all.
+  const noClick = setTimeout(() => {
+    removeEventListener("click", onClick, true)
+    reportClick("missed")
+  })
+  const onClick = (event) => {
+    clearTimeout(noClick)
+    const box = (${element})?.getBoundingClientRect()
+    const hasMoved = box !== undefined && (${x} < box.left || ${x} > box.right || ${y} < box.top || ${y} > box.bottom)
+    if (hasMoved) event.stopPropagation(), event.preventDefault()
+    reportClick(hasMoved ? "missed" : "hit")
+  }
+  addEventListener("click", onClick, { once: true, capture: true })
 }, { once: true, capture: true })`
 
 /** If the browser dies, every pending and later request fails. */
@@ -205,6 +219,7 @@ export const openBrowser = async (command = chromium ?? ""): Promise<Browser> =>
     /** Presses the middle of an element, and again until a click has hit it. */
     const click = async (expression: string, press: (point: Point) => Promise<void>): Promise<void> => {
       const point = await middleOf(expression)
+      if (await evaluate(`(${expression}).disabled`)) throw new Error(`${expression} is disabled.`)
       const report = new Promise((resolve) => clickListeners.set(sessionId, resolve))
       await evaluate(reportNextClick(expression, point))
       // Chromium may never acknowledge a press that replaces the document, so only the report or an error ends the wait.
@@ -227,17 +242,25 @@ export const openBrowser = async (command = chromium ?? ""): Promise<Browser> =>
       for (const type of ["keyDown", "keyUp"])
         await send("Input.dispatchKeyEvent", { type, key, text: key, ...namedKeys[key] }, sessionId)
     }
-    const reload = async () => {
-      await evaluate("window.isOld = true")
-      await send("Page.reload", {}, sessionId)
-      await until(`window.isOld === undefined && document.readyState === "complete"`)
+    /** Navigates by a command to the browser. An expression that navigates could lose its response with its document. */
+    const navigate = async (method: string, params: object) => {
+      const navigation = lastId
+      await evaluate(`window.leftBy = ${navigation}`)
+      await send(method, params, sessionId)
+      await until(`window.leftBy !== ${navigation} && document.readyState === "complete"`)
+    }
+    const reload = () => navigate("Page.reload", {})
+    const visit = (other: string) => navigate("Page.navigate", { url: pathToFileURL(other).href })
+    const back = async () => {
+      const { entries, currentIndex } = await send("Page.getNavigationHistory", {}, sessionId)
+      await navigate("Page.navigateToHistoryEntry", { entryId: entries?.[Number(currentIndex) - 1]?.id })
     }
     const close = async () => void (await send("Target.disposeBrowserContext", { browserContextId }))
     const cpuMicros = async () => {
       const { metrics } = await send("Performance.getMetrics", {}, sessionId)
       return 1e6 * (metrics?.find(({ name }) => name === "ThreadTime")?.value ?? Number.NaN)
     }
-    return { evaluate, until, resize, tap, touch, type, reload, close, cpuMicros, problems }
+    return { evaluate, until, resize, tap, touch, type, reload, visit, back, close, cpuMicros, problems }
   }
   return {
     open,

@@ -93,8 +93,7 @@ describe.skipIf(chromium === undefined)("the page of a lesson", () => {
     writeFileSync(moved, html)
     const page = await open()
     const visit = async (path: string) => {
-      await page.evaluate(`window.isOld = true; location.href = ${JSON.stringify(pathToFileURL(path))}`)
-      await page.until("window.isOld === undefined")
+      await page.visit(path)
       return untilPanel(page, /PREDICT|WATCH|BREAK IT/)
     }
     await click(page, ...toChallenge)

@@ -142,7 +142,7 @@ describe.skipIf(chromium === undefined)("the site in Chromium", () => {
     await click("space", /Your result/)
     await page.tap(`${byId("references")}.querySelector("a")`)
     await page.until(`location.pathname.endsWith(".ts.html")`)
-    await page.evaluate("history.back()")
+    await page.back()
     const [tally] = /\d of 3 right/.exec(await untilPanel(page, /Your result/)) ?? []
     await goHome(`✔ Done, ${tally}`)
     await untilShows(page, "progress", /^Finished lessons: 1 of 1/)
