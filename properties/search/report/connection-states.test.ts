@@ -15,6 +15,7 @@ const connectionAfter = (command: string, index: number): TracedConnection => {
     sent: [undefined, undefined],
     received: [undefined, undefined],
     discarded: [],
+    statements: [entry],
     isDatabase: true,
     command: entry,
     blocking: entry,

@@ -73,6 +73,8 @@ export class Socket extends inheritable(Duplex) {
   #attempt: Fiber.Fiber<unknown> | undefined
   #connection: TcpEndpoint | undefined
   #ends: SocketEnds | undefined
+  /** The other end in the words of a report, such as `to db:5432` or `from c1`. */
+  #peer: string | undefined
   #bytesFlushed = 0
   #idleTimer: NodeJS.Timeout | undefined
   #keepAliveMillis: number | undefined
@@ -120,6 +122,7 @@ export class Socket extends inheritable(Duplex) {
     // Programs reconnect by calling `connect` on a closed socket.
     if (this.destroyed) (this as unknown as { _undestroy(): void })._undestroy()
     this.connecting = true
+    this.#peer = `to ${host}:${port}`
     this.#scope = new AsyncResource("TCPWRAP")
     this.#touch()
     this.#os.state(openSockets).add(this)
@@ -181,6 +184,7 @@ export class Socket extends inheritable(Duplex) {
     const attempt = this.#os.call(dial, (exit) => {
       if (this.#attempt !== attempt) return Exit.isSuccess(exit) ? exit.value.close("closed") : undefined
       if (Exit.isFailure(exit)) return void this.destroy(Cause.squash(exit.cause) as Error)
+      this.#peer = `to ${exit.value.peer}:${exit.value.remotePort}`
       this.attach(exit.value, endsOf(this.#os, exit.value))
       this.emit("connect")
       this.emit("ready")
@@ -193,6 +197,7 @@ export class Socket extends inheritable(Duplex) {
   attach(connection: TcpEndpoint, ends: SocketEnds, onDestroy?: () => void): void {
     Object.assign(this, ends)
     this.#ends = ends
+    this.#peer ??= `from ${connection.peer}`
     this.connecting = false
     this.#connection = connection
     this.#onDestroy = onDestroy
@@ -208,6 +213,7 @@ export class Socket extends inheritable(Duplex) {
     plain.#successor = this
     plain.on("error", (error) => this.destroy(error)).once("close", () => this.destroy())
     const start = () => {
+      this.#peer = plain.#peer
       this.#keepAliveMillis ??= plain.#keepAliveMillis
       this.attach(plain.#connection as TcpEndpoint, plain.#ends as SocketEnds)
       if (plain.readableLength > 0) this.push(plain.read())
@@ -220,6 +226,12 @@ export class Socket extends inheritable(Duplex) {
         start()
         this.emit("connect")
       })
+  }
+
+  /** Lets a report name the peer if the program crashes now. The error itself must stay as it is in Node. */
+  #noteDisconnect(how: "ends" | "fails"): void {
+    if (this.#peer === undefined) return
+    this.#os.lastDisconnect = { what: `its connection ${this.#peer} ${how}`, at: this.#os.incarnation.simulation.now }
   }
 
   /** Restarts the wait for the `timeout` event. */
@@ -252,6 +264,7 @@ export class Socket extends inheritable(Duplex) {
     const isSplit = available > 1 && random() < splitProbability
     const taken = connection.take(isSplit ? 1 + Math.floor(random() * (available - 1)) : available)
     this.#touch()
+    if (connection.hasEnded) this.#noteDisconnect("ends")
     if (taken instanceof Uint8Array) {
       this.bytesRead += taken.length
       findServerGaps(this.#os, this, taken)
@@ -327,6 +340,7 @@ export class Socket extends inheritable(Duplex) {
   }
 
   override _destroy(error: Error | null, done: Done): void {
+    if (error) this.#noteDisconnect("fails")
     clearTimeout(this.#idleTimer)
     this.#attempt?.interruptUnsafe()
     this.#close()

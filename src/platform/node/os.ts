@@ -45,6 +45,8 @@ export class OperatingSystem {
   label = ""
   /** Whether the program has loaded a package that replaces the native handles of sockets, which simulated ones do not have. */
   mocksSockets = false
+  /** The last end of a connection that this process has seen, as a clause, and its time in microseconds. */
+  lastDisconnect: { readonly what: string; readonly at: number } | undefined
   /** The permissions that new files do not get. */
   umask = 0o22
   readonly #services: Context.Context<NodeServices>

@@ -33,6 +33,7 @@ export class Runtime implements NodeRuntime {
   readonly gaps: Gaps
   /** A client's event loop is empty between its calls, so only a server exits because of that. */
   isServer = false
+  occasion: string | undefined
   #hasExited = false
   /** The last uncaught error that a listener has received. An exit after it is a crash, which the listener has only logged or delayed. */
   #uncaught: { readonly error: unknown; isFatal?: true } | undefined
@@ -169,6 +170,10 @@ export class Runtime implements NodeRuntime {
   handles(error: unknown, promise?: Promise<unknown>): boolean {
     if (this.#hasExited) return this.#uncaught?.isFatal !== true
     this.#uncaught = { error }
+    // Node's errors of an open socket do not name its peer, and drivers replace them by their own. Code takes no simulated time.
+    const { lastDisconnect, incarnation } = this.os
+    const hasAddress = typeof Object(error).port === "number"
+    this.occasion = lastDisconnect?.at === incarnation.simulation.now && !hasAddress ? lastDisconnect.what : undefined
     if (this.isServer) this.#drain()
     this.gaps.onUncaught(error)
     if (promise !== undefined && this.#process.events.listenerCount("unhandledRejection") > 0) {
@@ -243,6 +248,7 @@ export class Runtime implements NodeRuntime {
 
   /** Ends the process with an error that the program can neither catch nor listen to. */
   abort(error: unknown): never {
+    this.occasion = undefined
     this.close()
     this.#crash(error)
     throw new Error("The process has exited.")

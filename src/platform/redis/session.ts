@@ -10,7 +10,7 @@ import { evaluating, refusalEnding, refusedIn, streamOptionsOf, timeoutOf } from
 import type { Keyspace } from "./keyspace.ts"
 import type { ServerConnection } from "./server.ts"
 import { type ClientInfo, digestOf, patched, translate } from "./translate.ts"
-import { type Command, encode, format, framesOf, mapElements, parseRequest, sortPushes } from "./wire.ts"
+import { type Command, encode, format, framesOf, mapElements, parseRequest, sortPushes, toText } from "./wire.ts"
 
 /** A command that has arrived. Without one, the client has closed the connection, and `farewell` is the last reply. */
 interface Request {
@@ -26,6 +26,13 @@ const refusals = new RegExp(`^-ERR (.+?)${refusalEnding}`, "gm")
 
 const isCommand = (value: unknown): value is Command =>
   Array.isArray(value) && value.every((word) => typeof word === "string")
+
+/** The name and the channels of a command, if it changes subscriptions or publishes. */
+const pubSubOf = ([first = "", ...words]: Command): readonly Command[] => {
+  const name = first.toLowerCase()
+  if (/^s?publish$/.test(name)) return [[name, ...words.slice(0, 1).map(toText)]]
+  return /^([ps]?(un)?subscribe|reset)$/.test(name) ? [[name, ...words.map(toText)]] : []
+}
 
 export class RedisSession implements ClientInfo {
   readonly name: string
@@ -246,7 +253,9 @@ export class RedisSession implements ClientInfo {
     this.#replies += isError ? reply.replace(String(this.#keyspace.server.load(script)), digestOf(script)) : reply
     const values = framesOf(this.#replies.slice(-reply.length)).map(({ value }) => value)
     const hasPopped = writes === undefined && /^b/i.test(commands[0]?.[0] ?? "") && values[0] !== null
-    this.#record(commands, format(values), hasPopped ? commands : (writes ?? []))
+    const hasRun = !(values[0] instanceof Error) && values[0] !== null
+    const pubSub = hasRun ? commands.flatMap(pubSubOf) : []
+    this.#record(commands, format(values), hasPopped ? commands : (writes ?? []), pubSub)
     const hasRead = commands.map((command) => this.#seeConsumers(command)).includes(true)
     if (writes !== undefined) this.#keyspace.afterStep(writes.length > 0 || hasRead)
   }
@@ -277,7 +286,12 @@ export class RedisSession implements ClientInfo {
     return Number(words[1]) > 0 ? `script on ${format(words[2])}` : "script"
   }
 
-  #record(commands: readonly Command[], reply: string, writes: readonly Command[]): void {
+  #record(
+    commands: readonly Command[],
+    reply: string,
+    writes: readonly Command[],
+    pubSub: readonly Command[] = [],
+  ): void {
     if (handshake.test(commands[0]?.[0] ?? "")) return
     const hasScript = writes.length > 0 && commands.some(([name = ""]) => evaluating.has(name.toLowerCase()))
     this.#keyspace.record(RedisCommand, {
@@ -285,6 +299,7 @@ export class RedisSession implements ClientInfo {
       command: commands.map((command) => this.#label(command)).join("; "),
       result: hasScript ? `${reply}; writes ${this.#keyspace.formatWrites(writes)}` : reply,
       hasWritten: writes.length > 0,
+      ...(pubSub.length > 0 && { pubSub }),
     })
   }
 

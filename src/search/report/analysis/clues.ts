@@ -7,7 +7,7 @@ import type { Entry } from "#simulator/kernel"
 import type { Clue, ClueContext } from "./clues/clue.ts"
 import { crashLoop, dataLosses, interruptedWrites, leftoverFiles } from "./clues/crashes.ts"
 import { lateArrivals, overtakenMessages, unansweredRequests, unevenReads } from "./clues/messages.ts"
-import { halfOpenConnections, openTransactions, silentConnections } from "./clues/sessions.ts"
+import { halfOpenConnections, missedSubscriptions, openTransactions, silentConnections } from "./clues/sessions.ts"
 import { stalls } from "./clues/stalls.ts"
 
 export type { Clue }
@@ -35,6 +35,7 @@ export const cluesOf = (context: ClueContext): readonly Clue[] => {
     ...unanswered,
     ...dataLosses(context),
     ...interruptedWrites(context, unanswered),
+    ...missedSubscriptions(context),
     ...openTransactions(context),
     ...deadConnections,
     ...leftoverFiles(context),

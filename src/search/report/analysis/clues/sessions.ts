@@ -1,10 +1,12 @@
-/** Clues about connections: transactions and locks that are never released, and connections that no longer work. */
+/** Clues about connections: transactions and locks that are never released, missed messages, and connections that no longer work. */
 
 import { isStatement } from "#simulator/kit"
+import { formatInstant } from "#simulator/run"
 import { plural } from "#simulator/text"
 import { halfOpen, silentAmong } from "../connection-states.ts"
 import { client, server, type TracedConnection } from "../connections.ts"
 import { longTransit } from "../fault-attribution.ts"
+import { boundsOf } from "../subscriptions.ts"
 import type { Clue, ClueContext } from "./clue.ts"
 
 /** The transaction or the lock that a connection has kept for long, with a clause that says so. */
@@ -35,6 +37,27 @@ export const openTransactions = ({ steps, stuck, violated }: ClueContext): reado
       ({ index, value }) => index >= entry.index && isStatement(value) && value.connection === connection.name,
     )
     return { entry, what, about }
+  })
+
+/** The subscriptions that end before a message is published, or begin after it. */
+export const missedSubscriptions = ({ steps }: ClueContext): readonly Clue[] =>
+  [...Map.groupBy(steps.missedMessages, ({ subscription }) => subscription)].flatMap(([subscription, missed]) => {
+    const { connection, channel, begin } = subscription
+    const subscribes = `${connection.name} subscribes to “${channel}”`
+    const publications = missed.map(({ publication }) => publication)
+    const { early = [], late = [] } = Object.groupBy(publications, ({ index }) =>
+      index < begin.index ? "early" : "late",
+    )
+    const [, end] = boundsOf(subscription)
+    const clues: Clue[] = []
+    if (end !== undefined && late.length > 0) {
+      const ends = `${isStatement(end.value) ? "unsubscribes" : "its connection ends"} at ${formatInstant(end.at)} ms`
+      const what = `${subscribes}, but ${ends}, before a message is published`
+      clues.push({ entry: begin, what, about: late, shows: [end] })
+    }
+    if (early.length > 0)
+      clues.push({ entry: begin, what: `${subscribes} only after a message is published`, about: early })
+    return clues
   })
 
 export const silentConnections = ({ steps, stuck, violated }: ClueContext): readonly Clue[] =>

@@ -8,6 +8,7 @@ import { type Entry, Kind, type Trace } from "#simulator/kernel"
 import { fileOperationOf } from "#simulator/run"
 import { longTransit } from "../fault-attribution.ts"
 import { isEffect, isOutage, isWrite, minPollingRounds, pathOf, type RunSteps } from "../steps.ts"
+import { boundsOf } from "../subscriptions.ts"
 import { type Edge, edgesTo, edgesToLatest, few, Length } from "./edges.ts"
 
 /** How many earlier steps are searched, how many of a handler's own steps are causes, and how many attempts to send count. */
@@ -72,6 +73,7 @@ export class Dependencies {
       ...this.#throughFiles(entry, earlier),
       ...edgesToLatest(this.#lostMessagesOf(entry), Length.likely),
       ...edgesTo([this.#outageBeforeResponse(entry)], Length.none),
+      ...edgesTo(this.#subscriptionsMissedBy(entry), Length.none),
       ...edgesToLatest(effects, Length.possible),
       ...edgesToLatest(lost, Length.possible),
       ...edgesToLatest(received, Length.remote),
@@ -171,6 +173,12 @@ export class Dependencies {
       .filter(({ pending }) => pending?.effect?.index === effect.index)
       .flatMap(({ ends }) => ends)
       .findLast((end) => end !== undefined && isOutage(end))
+  }
+
+  /** For a publication: the beginning and the end of each subscription that it has missed. */
+  #subscriptionsMissedBy({ index }: Entry): readonly Entry[] {
+    const missed = this.#steps.missedMessages.filter(({ publication }) => publication.index === index)
+    return missed.flatMap(({ subscription }) => boundsOf(subscription))
   }
 
   /** The previous and the next outage of a step's node. */
