@@ -15,7 +15,7 @@ export const startInlineWorker = (setup: WorkerSetup, _: WorkerLimits, listener:
   }
   const deliver = (message: FromWorker): void => {
     if (isKilled) return
-    if (message._tag === "alive") worker.executing = { run: message.run }
+    if (message._tag === "alive") worker.run = message.run
     if (message._tag === "mistaken") lose(message.line)
     else listener.onMessage(worker, message)
   }
@@ -29,7 +29,7 @@ export const startInlineWorker = (setup: WorkerSetup, _: WorkerLimits, listener:
   loading = executor.catch((error: unknown) => lose(String(error)))
   const worker: Worker = {
     task: undefined,
-    executing: undefined,
+    run: undefined,
     send: (task) => {
       worker.task = task
       // A task starts in a macrotask of its own, where simulated programs can await promises.

@@ -3,10 +3,11 @@ import { spawn } from "node:child_process"
 import { once } from "node:events"
 import { closeSync, fstatSync, writeSync } from "node:fs"
 import { expect, it, onTestFinished } from "vitest"
-import { OutcomeLog, openOutcomeLog } from "../../../src/cli/pool/outcome-log.ts"
+import { OutcomeLog } from "../../../src/cli/pool/outcome-log.ts"
+import { openSharedFile } from "../../../src/cli/pool/shared-file.ts"
 
 const open = (): number => {
-  const descriptor = openOutcomeLog() as number
+  const descriptor = openSharedFile("append") as number
   onTestFinished(() => closeSync(descriptor))
   return descriptor
 }

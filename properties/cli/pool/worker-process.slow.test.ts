@@ -15,8 +15,8 @@ import { restarting, stuckAfterRestart } from "../../support/fixtures/stuck-afte
 const killingAt = <A, E>(hangs: (input: Input) => boolean, pool: Effect.Effect<A, E>) => {
   class Killed extends WorkerProcess {
     readonly #timer = setInterval(() => {
-      if (this.executing?.input !== undefined && hangs(this.executing.input))
-        this.lose({ cause: "code", why: "it hangs" })
+      const input = this.latestInput()
+      if (input !== undefined && hangs(input)) this.lose({ cause: "code", why: "it hangs" })
     }, 50)
 
     override kill(): void {

@@ -64,8 +64,8 @@ const attempt = (answer: AnswerRequest, limits: WorkerLimits, onRun?: (run: numb
         else if (message._tag === "alive") onRun?.(message.run)
       },
       // The first heartbeat precedes the answer's code.
-      onLost: ({ executing }, loss) =>
-        Deferred.doneUnsafe(ended, Effect.fail(executing === undefined ? { ...loss, cause: "outside" } : loss)),
+      onLost: ({ run }, loss) =>
+        Deferred.doneUnsafe(ended, Effect.fail(run === undefined ? { ...loss, cause: "outside" } : loss)),
     }
     const start = Effect.try({
       try: () => new WorkerProcess({ load: [answer.file], answer }, limits, listener),

@@ -5,25 +5,11 @@
  * A line can be lost or damaged if the disk is full, or if appends are not atomic, as on NFS. That costs only time, because a worker that
  * gets no outcome runs the candidate itself.
  */
-import { hash, randomUUID } from "node:crypto"
-import { openSync, readSync, unlinkSync, writeSync } from "node:fs"
-import { tmpdir } from "node:os"
-import { join } from "node:path"
+import { hash } from "node:crypto"
+import { readSync, writeSync } from "node:fs"
 import { StringDecoder } from "node:string_decoder"
 import type { CandidateOutcome, SharedOutcomes } from "#search"
 import { isRunning } from "../process/events.ts"
-
-/** Creates an empty log, and returns its descriptor. The file has no name, so it cannot be left behind. Returns undefined if that fails. */
-export const openOutcomeLog = (): number | undefined => {
-  const path = join(tmpdir(), `snowglobe-${randomUUID()}`)
-  try {
-    const descriptor = openSync(path, "ax+", 0o600)
-    unlinkSync(path)
-    return descriptor
-  } catch {
-    return undefined
-  }
-}
 
 type Line = readonly [id: string, pid: number, outcome?: CandidateOutcome]
 

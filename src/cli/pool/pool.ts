@@ -29,7 +29,7 @@ import { clamp } from "#simulator/util"
 import { awaitSignal } from "../process/events.ts"
 import type { Source } from "../sources.ts"
 import type { WorkerLimits } from "./limits.ts"
-import { openOutcomeLog } from "./outcome-log.ts"
+import { openSharedFile } from "./shared-file.ts"
 import {
   type BatchRequest,
   type FromWorker,
@@ -105,13 +105,13 @@ const runPool = (scheduler: Scheduler, { setup, initialWorkers, watchdogMillis }
             if (from.task !== undefined) scheduler.onMessage(from.task, message)
             if (message._tag !== "alive") assign(from)
           },
-          onLost: (from, { why }) => {
+          onLost: (from, { why, input }) => {
             workers.delete(from)
-            if (from.task === undefined || from.executing === undefined) {
+            if (from.task === undefined || from.run === undefined) {
               resume(Effect.die(new Error(`A worker process was lost: ${why}.`)))
               return
             }
-            scheduler.onLost?.(from.task, from.executing.run, why, from.executing.input)
+            scheduler.onLost?.(from.task, from.run, why, input)
             spawn()
           },
         })
@@ -370,7 +370,7 @@ export const shakeInPool = Effect.fnUntraced(function* (
   options: PoolShakeOptions,
 ): Effect.fn.Return<ShakeOutcome> {
   const { load, batch, watchdogMillis, viewer, shrinkMillis = Number.POSITIVE_INFINITY } = options
-  const outcomeLog = options.jobs > 1 ? openOutcomeLog() : undefined
+  const outcomeLog = options.jobs > 1 ? openSharedFile("append") : undefined
   const closeLog = Effect.sync(() => outcomeLog === undefined || closeSync(outcomeLog))
   const scheduler = new ShakeScheduler(scenario, options, outcomeLog !== undefined)
   const setup = {

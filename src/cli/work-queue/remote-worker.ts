@@ -62,12 +62,12 @@ class TaskRunner {
           else if (message.event && "sources" in message.event)
             this.#sources = unionOf(this.#sources, message.event.sources)
         },
-        onLost: ({ executing }, { why }) => {
+        onLost: ({ run }, { why, input }) => {
           this.#worker = undefined
           this.#resume(
-            executing === undefined
+            run === undefined
               ? Effect.fail(new UsageError({ line: `a worker process was lost: ${why}` }))
-              : Effect.succeed({ _tag: "lost", at: executing.run, why, input: executing.input }),
+              : Effect.succeed({ _tag: "lost", at: run, why, input }),
           )
         },
       },

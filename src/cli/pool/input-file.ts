@@ -1,0 +1,26 @@
+/**
+ * The file in which a worker keeps the input that it executes. A strategy changes that input with each fault and call, but the parent
+ * needs it only if the run never ends. A message for each change would cost a tenth of a search.
+ *
+ * If the disk is full, the report of such a run lacks the faults that were chosen while it ran.
+ */
+import { fstatSync, readSync, writeSync } from "node:fs"
+import { deserialize, serialize } from "node:v8"
+import * as Result from "effect/Result"
+import type { Input } from "#simulator/run"
+
+type Saved = readonly [run: number, input: Input]
+
+/** Overwrites the start of the file. The format marks its own end, and unlike JSON it keeps -0. */
+export const writeInput = (descriptor: number, ...saved: Saved): void => {
+  const bytes = serialize(saved)
+  Result.try(() => writeSync(descriptor, bytes, 0, bytes.length, 0))
+}
+
+/** The latest input of a run, if the worker has written one. */
+export const readInput = (descriptor: number, run: number): Input | undefined => {
+  const bytes = Buffer.alloc(fstatSync(descriptor).size)
+  readSync(descriptor, bytes, 0, bytes.length, 0)
+  const [savedRun, input] = Result.getOrUndefined(Result.try((): Saved => deserialize(bytes))) ?? []
+  return savedRun === run ? input : undefined
+}
