@@ -64,6 +64,8 @@ export interface Search {
   readonly design: Design
   /** Checks only this invariant. */
   readonly invariant?: string
+  /** Checks all invariants, but continues until a run violates one of these. */
+  readonly wanted?: readonly string[]
   readonly mutant?: Mutant
   readonly seed: number
   readonly runs: number

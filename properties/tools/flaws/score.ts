@@ -39,7 +39,7 @@ const firstSeed = positive("first-seed", flags["first-seed"])
 const seeds = Array.from({ length: positive("seeds", flags.seeds) }, (_, nth) => firstSeed + nth)
 const pattern = patternOf("match", flags.match)
 
-/** A bug to search for: a mutant, or an invariant that a flawed design violates. */
+/** A bug to search for: a mutant, or a flawed design. */
 interface Flaw {
   readonly system: string
   readonly kind: string
@@ -65,19 +65,15 @@ const mutantFlaws = systems.flatMap(({ name: system }) =>
   }),
 )
 
+/** The search gets no hint, so it checks all invariants. Only a violation that the design declares counts. */
 const designFlawsOf = (system: AnySystem) =>
-  matrixRowsOf(system).flatMap(({ design, declared }) =>
-    Object.keys(declared)
-      .filter((invariant) => declared[invariant] === "violated")
-      .map(
-        (invariant): Flaw => ({
-          system: system.name,
-          kind: "design",
-          description: spellDesign(design),
-          search: (seed) => ({ scenario: `${system.name}/storm`, design, invariant, seed, runs }),
-        }),
-      ),
-  )
+  matrixRowsOf(system).flatMap(({ design, declared }): readonly Flaw[] => {
+    const breaks = Object.keys(declared).filter((invariant) => declared[invariant] === "violated")
+    const search = (seed: number) => ({ scenario: `${system.name}/storm`, design, wanted: breaks, seed, runs })
+    return breaks.length === 0
+      ? []
+      : [{ system: system.name, kind: "design", description: spellDesign(design), search }]
+  })
 
 const flaws = (flags.designs ? systems.flatMap(designFlawsOf) : mutantFlaws).filter(
   ({ system, kind, description }) =>
