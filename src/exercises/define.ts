@@ -42,14 +42,6 @@ export interface NamedPartsOptions {
   readonly runs?: number
 }
 
-interface DefineExercise {
-  <Answer>(build: Build<Answer>): (answer: Answer) => Scenario
-  <Answer>(
-    parts: Readonly<Record<string, Build<Answer>>>,
-    options?: NamedPartsOptions,
-  ): (answer: Answer) => readonly Scenario[]
-}
-
 interface NamedParts extends NamedPartsOptions {
   readonly scenarios: ReadonlyMap<string, Scenario>
 }
@@ -96,14 +88,20 @@ const partsShape = Is.shape("an object with a function for each part, whose name
  * An exercise with named parts has one `build` for each, as in `{ election: …, replication: … }`. All get the same answer, and each
  * earns its points on its own.
  */
-export const defineExercise: DefineExercise = Is.guard("defineExercise", {
+export const defineExercise: {
+  <Answer>(build: Build<Answer>): (answer: Answer) => Scenario
+  <Answer>(
+    parts: Readonly<Record<string, Build<Answer>>>,
+    options?: NamedPartsOptions,
+  ): (answer: Answer) => readonly Scenario[]
+} = Is.guard("defineExercise", {
   build: Is.either(Is.callback, partsShape),
   "options?": Is.struct<NamedPartsOptions>({ runs: runsShape }),
 })(<Answer>(build: Build<Answer> | Readonly<Record<string, Build<Answer>>>, options?: NamedPartsOptions) => {
   if (typeof build !== "function") return (answer: Answer) => buildParts(build, options ?? {}, answer)
   if (options !== undefined) throw new DefinitionError("defineExercise: only an exercise with named parts has options")
   return (answer: Answer) => buildWhole(build, answer)
-}) as DefineExercise
+}) as typeof defineExercise
 
 /** A student's rule, together with the exercise that grades it. */
 export class StatedInvariant<Input = unknown, State = unknown> {

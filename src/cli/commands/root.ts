@@ -53,7 +53,7 @@ export const root = Command.make("snowglobe", { save: flags.save }).pipe(
     load: Flag.String("load").pipe(
       Flag.withMetavar("FILE"),
       Flag.withDescription(
-        "Load the systems, scenarios, lessons, course and models that your module exports (repeatable)",
+        "Load the systems, scenarios, lessons, course and consistency models that your module exports (repeatable)",
       ),
       Flag.atLeast(0),
     ),

@@ -21,7 +21,8 @@ export const refuseForeignContext = (scenario: Refusable): void => {
   const refuse = (problem: string): never => {
     throw new DefinitionError(`${scenario.name}: ${problem}`)
   }
-  if (isInJest(scenario)) refuse("run, simulate, shake and shrink do not work under Jest; use holds, breaks or matrix")
+  if (isInJest(scenario))
+    refuse("run, simulate, startSimulation, shake and shrink do not work under Jest; use holds, breaks or matrix")
   if (scenario.system.needsPromises && isInVmContext())
     refuse("plain Node programs cannot run in a vm context; in Vitest, use the pool forks or threads")
 }
