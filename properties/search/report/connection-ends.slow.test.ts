@@ -57,8 +57,14 @@ it.each([
   [["LISTEN room; LISTEN hall", "UNLISTEN hall", "NOTIFY room"], 0],
   [["LISTEN room", "UNLISTEN room", "LISTEN room", "NOTIFY room"], 0],
   [["LISTEN room", "UNLISTEN room", "NOTIFY hall"], 0],
+  [["CREATE FUNCTION f() RETURNS void AS $$ SELECT pg_notify('room', '') $$ LANGUAGE sql", "LISTEN room"], 0],
+  [["BEGIN", "NOTIFY room", "LISTEN room", "COMMIT"], 0],
+  [["BEGIN", "NOTIFY room", "ROLLBACK", "LISTEN room"], 0],
+  [["BEGIN", "NOTIFY room", "COMMIT", "LISTEN room"], 1],
 ])("of the statements %j, a listener misses %i", (texts, count) => {
-  const statements = texts.map((sql, index) => ({ index, value: { _tag: "SqlStatement", sql, result: "" } }) as Entry)
+  const statements = texts.map(
+    (sql, index) => ({ index, value: { _tag: "SqlStatement", sql, result: sql.split(" ")[0] } }) as Entry,
+  )
   const connection = { nodes: [0, 1], ends: [undefined, undefined], statements } as Partial<TracedConnection>
   expect(missedMessagesIn([connection as TracedConnection])).toHaveLength(count)
 })

@@ -52,9 +52,23 @@ const actionsOfSql = (sql: string): readonly Action[] =>
     return { verb, family: "channel", channels: channel === undefined ? [] : [channel] }
   })
 
-const actionsOf = ({ value }: Entry): readonly Action[] => {
-  if (isRedisCommand(value)) return value.pubSub?.flatMap(actionsOfRedis) ?? []
-  return isSqlStatement(value) && !/^(ERROR|waits)/.test(value.result) ? actionsOfSql(value.sql) : []
+/** The definition of a function or a rule may contain such actions, but does not execute them. */
+const defines = /^\s*(?:create|do)\b/i
+const [begins, commits, rollsBack] = [/^(?:BEGIN|START)/, /^COMMIT/, /^ROLLBACK/]
+
+/** The actions of a connection, each with the entry at which it takes effect. In a transaction of Postgres, that is the commit. */
+function* actionsOf({ statements }: TracedConnection): Generator<readonly [Entry, Action]> {
+  let uncommitted: Action[] | undefined
+  for (const entry of statements) {
+    const { value } = entry
+    if (isRedisCommand(value)) for (const action of value.pubSub?.flatMap(actionsOfRedis) ?? []) yield [entry, action]
+    if (!isSqlStatement(value) || /^(ERROR|waits)/.test(value.result) || defines.test(value.sql)) continue
+    if (begins.test(value.result)) uncommitted ??= []
+    if (rollsBack.test(value.result) && !/\bto\b/i.test(value.sql)) uncommitted = undefined
+    const actions = [...(uncommitted ?? []), ...actionsOfSql(value.sql)]
+    uncommitted = uncommitted === undefined || commits.test(value.result) ? undefined : actions
+    if (uncommitted === undefined) for (const action of actions) yield [entry, action]
+  }
 }
 
 /** Whether a channel matches a pattern of Redis, which has `*`, `?`, sets and escapes. */
@@ -81,14 +95,13 @@ const byIndex = (a: Entry | undefined, b: Entry | undefined): number => (a?.inde
 
 const subscriptionsOf = (connection: TracedConnection): readonly Subscription[] => {
   const all: Subscription[] = []
-  for (const entry of connection.statements)
-    for (const { verb, family, channels } of actionsOf(entry)) {
-      if (verb === "subscribe")
-        all.push(...channels.map((channel) => ({ connection, family, channel, begin: entry, end: undefined })))
-      if (verb !== "unsubscribe") continue
-      for (const each of all)
-        if (each.family === family && (channels.length === 0 || channels.includes(each.channel))) each.end ??= entry
-    }
+  for (const [entry, { verb, family, channels }] of actionsOf(connection)) {
+    if (verb === "subscribe")
+      all.push(...channels.map((channel) => ({ connection, family, channel, begin: entry, end: undefined })))
+    if (verb !== "unsubscribe") continue
+    for (const each of all)
+      if (each.family === family && (channels.length === 0 || channels.includes(each.channel))) each.end ??= entry
+  }
   for (const each of all) each.end ??= lossOf(connection)
   return all
 }
@@ -110,10 +123,8 @@ export const missedMessagesIn = (connections: readonly TracedConnection[]): read
       .map((subscription) => ({ publication, subscription }))
   }
   return connections
-    .flatMap(({ statements }) => statements)
-    .flatMap((entry) =>
-      actionsOf(entry).flatMap((action) => (action.verb === "publish" ? missesOf(entry, action) : [])),
-    )
+    .flatMap((connection) => [...actionsOf(connection)])
+    .flatMap(([entry, action]) => (action.verb === "publish" ? missesOf(entry, action) : []))
 }
 
 /** The entries that bound a subscription. If its connection has ended, the side that did so first shows why. */
