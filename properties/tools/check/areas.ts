@@ -22,7 +22,7 @@ export const table: readonly (readonly [glob: string, areas: readonly string[]])
   ["src/systems/**", ["systems", "lessons", "ui"]],
   ["src/{ui,lessons}/**", ["ui", "lessons", "web"]],
   ["src/exercises/**", ["cli", "lessons", "simulator"]],
-  ["src/platform/**", ["platform"]],
+  ["src/platform/**", ["platform", "search"]],
   ["src/cli/**", ["cli"]],
   ["src/web/**", ["web"]],
   ["demos/{services,real-packages}/**", ["project", "platform"]],
