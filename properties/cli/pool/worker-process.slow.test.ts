@@ -1,4 +1,5 @@
 /** The watchdog: which time it counts, and which input it reports. */
+import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { range } from "effect/Array"
 import * as Effect from "effect/Effect"
@@ -40,25 +41,33 @@ it("a worker that stays stopped is lost to an outside cause", () => {
   expect(onLost).toHaveBeenCalledExactlyOnceWith(worker, { cause: "outside", why: "its process was stopped for 600 s" })
 })
 
-it("a killed run of plain Node programs is reported with its input, whose calls wait for the nodes to be ready", async () => {
-  const scenario = scenarioOf(slowStart)
-  const batch = { scenario: scenario.name, seed: 1, keepGoing: false }
-  const load = [join(import.meta.dirname, "../../support/fixtures/slow-start.ts")]
-  const options = {
-    batch,
-    load,
-    sum: new BatchAggregator(batch, 0, 1),
-    jobs: 1,
-    watchdogMillis: Number.POSITIVE_INFINITY,
-    onProgress: () => {},
-  }
-  const { result } = await Effect.runPromise(
-    killingAt(({ operations }) => operations.length > 0, shakeInPool(scenario, options)),
-  )
-  const input = await outsidePromises(() => inputOfBatch(scenario, batch, 0))
-  expect(input.operations[0]?.at).toBeGreaterThan(3_000_000)
-  expect(result.defect).toMatchObject({ hung: true, input })
-})
+it.each([
+  ["a", tmpdir()],
+  ["no", join(import.meta.dirname, "missing")],
+])(
+  "with %s temporary folder, a killed run of plain Node programs is reported with its input, whose calls wait for the nodes",
+  async (_, folder) => {
+    vi.stubEnv("TMPDIR", folder)
+    onTestFinished(() => void vi.unstubAllEnvs())
+    const scenario = scenarioOf(slowStart)
+    const batch = { scenario: scenario.name, seed: 1, keepGoing: false }
+    const load = [join(import.meta.dirname, "../../support/fixtures/slow-start.ts")]
+    const options = {
+      batch,
+      load,
+      sum: new BatchAggregator(batch, 0, 1),
+      jobs: 1,
+      watchdogMillis: Number.POSITIVE_INFINITY,
+      onProgress: () => {},
+    }
+    const { result } = await Effect.runPromise(
+      killingAt(({ operations }) => operations.length > 0, shakeInPool(scenario, options)),
+    )
+    const input = await outsidePromises(() => inputOfBatch(scenario, batch, 0))
+    expect(input.operations[0]?.at).toBeGreaterThan(3_000_000)
+    expect(result.defect).toMatchObject({ hung: true, input })
+  },
+)
 
 it("a killed run of Effect programs is reported with the faults that its strategy had chosen", async () => {
   const scenario = scenarioOf(stuckAfterRestart)

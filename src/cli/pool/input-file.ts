@@ -1,8 +1,6 @@
 /**
  * The file in which a worker keeps the input that it executes. A strategy changes that input with each fault and call, but the parent
  * needs it only if the run never ends. A message for each change would cost a tenth of a search.
- *
- * If the disk is full, the report of such a run lacks the faults that were chosen while it ran.
  */
 import { fstatSync, readSync, writeSync } from "node:fs"
 import { deserialize, serialize } from "node:v8"
@@ -11,10 +9,10 @@ import type { Input } from "#simulator/run"
 
 type Saved = readonly [run: number, input: Input]
 
-/** Overwrites the start of the file. The format marks its own end, and unlike JSON it keeps -0. */
-export const writeInput = (descriptor: number, ...saved: Saved): void => {
+/** Overwrites the start of the file, and returns whether that has succeeded. The format marks its own end, and unlike JSON it keeps -0. */
+export const writeInput = (descriptor: number, ...saved: Saved): boolean => {
   const bytes = serialize(saved)
-  Result.try(() => writeSync(descriptor, bytes, 0, bytes.length, 0))
+  return Result.getOrUndefined(Result.try(() => writeSync(descriptor, bytes, 0, bytes.length, 0))) === bytes.length
 }
 
 /** The latest input of a run, if the worker has written one. */

@@ -13,7 +13,7 @@ const [one, other] = [RealDate, VirtualDate]
  * Lookups with which a `Map`, `Set`, `WeakMap` or `WeakSet` that has only one of the 2 classes as a key finds that entry by the other
  * class too. They are slower than the native ones, so the sandbox removes them after a run.
  */
-export const aliasingLookups = [Map, Set, WeakMap, WeakSet].flatMap(({ prototype }) => {
+export let aliasingLookups = [Map, Set, WeakMap, WeakSet].flatMap(({ prototype }) => {
   const has = prototype.has as Lookup
   return ["get", "has"].flatMap((name) => {
     const real: Lookup | undefined = Reflect.get(prototype, name)
@@ -32,4 +32,9 @@ export const aliasingLookups = [Map, Set, WeakMap, WeakSet].flatMap(({ prototype
 /** Keeps those lookups outside runs too, for a package that a Node program loads first and that the host then uses. */
 export const aliasDateKeys = (): void => {
   for (const { prototype, name, lookup } of aliasingLookups) Reflect.set(prototype, name, lookup)
+}
+
+/** For a process that runs only built-in systems, before its first run. They never use `Date`, and the lookups would cost 5 % of their time. */
+export const keepNativeLookups = (): void => {
+  aliasingLookups = []
 }
