@@ -28,6 +28,8 @@ export const deploys = (run: Run, prng: Prng): RunningStrategy => {
   const nodes = roles.flat()
   const planAfter = (time: number) => ({ from: time + prng.below(step), needsRequest: prng.chance(requestShare) })
   let plan = planAfter(run.now)
+  /** A system of workers gets no requests to wait for. */
+  let hasRequests = false
   /** The data that the deploy is about to follow. Both ends of a connection use one id, except for a final `'`. */
   let aim: { readonly node: string; readonly connection: string; readonly at: number } | undefined
 
@@ -36,12 +38,13 @@ export const deploys = (run: Run, prng: Prng): RunningStrategy => {
     wakesAt: () => aim?.at ?? Math.max(plan.from + step, run.now + 1),
     isTrigger: ({ kind, node: index, value, at }) => {
       const [node, segment] = [run.nodeInfos[index]?.id ?? "", value as TcpSegment | null]
-      if (at < plan.from || segment?._tag !== "~bytes" || !nodes.includes(node)) return false
-      const connection = segment.id.replace(/'$/, "")
-      const isResponse = isTcpResponse(segment)
-      if (kind === Kind.send && isResponse && plan.needsRequest && aim?.connection === connection) aim = undefined
-      if (kind !== Kind.deliver || aim !== undefined || (plan.needsRequest ? isResponse : prng.chance(0.5)))
-        return false
+      if (segment?._tag !== "~bytes" || !nodes.includes(node)) return false
+      const [connection, isResponse] = [segment.id.replace(/'$/, ""), isTcpResponse(segment)]
+      hasRequests ||= kind === Kind.deliver && !isResponse
+      const needsRequest = plan.needsRequest && hasRequests
+      if (kind === Kind.send && isResponse && needsRequest && aim?.connection === connection) aim = undefined
+      if (kind !== Kind.deliver || at < plan.from || aim !== undefined) return false
+      if (needsRequest ? isResponse : prng.chance(0.5)) return false
       aim = { node, connection, at: at + prng.pick([1, prng.logUniform(100, 50_000)]) }
       return true
     },
