@@ -122,5 +122,7 @@ for (const [kind, some] of Map.groupBy(measured, ({ flaw }) => flaw.kind)) {
   const results = some.flatMap((each) => each.results)
   const found = results.filter((each) => each.found !== undefined).length
   console.log(`${kind}: ${found} of ${results.length} found within ${kind === "blatant" ? blatantRuns : runs} runs`)
+  const always = some.filter((each) => each.results.every(({ found }) => found !== undefined)).length
+  if (seeds.length > 1) console.log(`${kind}: ${always} of ${some.length} bugs found under all ${seeds.length} seeds`)
   if (kind === "blatant" && found < results.length) process.exitCode = 1
 }
