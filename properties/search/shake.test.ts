@@ -92,9 +92,9 @@ describe("shake on a coin", () => {
   })
 
   it("holds only if the scenario's invariants were checked often enough, and is otherwise unknown", () => {
-    const often = atMost("often", "heads", 99)
-    const seldom = atMost("seldom", "edge", 99)
-    const happens: Invariant = { ...atMost("happens", "edge", 99), kind: "sometimes" }
+    const often = atMost("often", "heads", 999)
+    const seldom = atMost("seldom", "edge", 999)
+    const happens: Invariant = { ...atMost("happens", "edge", 999), kind: "sometimes" }
     const tosses = { heads: 400, edge: 1 }
     const both = shake(tossing(tosses, [often, seldom]), { seed: 1, numRuns: 40 })
     expect(both.exercised.often).toBeGreaterThan(20)
@@ -128,7 +128,7 @@ describe("shake on a coin", () => {
     expect(tossed(early.violation?.input ?? { operations: [] })).toEqual(["fatal"])
     const [flaw] = early.violation?.result.invariants.filter(({ name }) => name === "no-defects") ?? []
     expect(flaw?.violation?.because).toContain("the table broke")
-    const scenario = tossing({ edge: 40, fatal: 1 }, [atMost("edges", "edge", 99)])
+    const scenario = tossing({ edge: 40, fatal: 1 }, [atMost("edges", "edge", 999)])
     const drawn = Array.from({ length: 200 }, (_, nth) => inputOfBatch(scenario, { seed: 1 }, nth))
     const first = drawn.findIndex((input) => tossed(input).includes("fatal"))
     expect(first).toBeGreaterThan(0)
@@ -151,7 +151,7 @@ describe("shake on a coin", () => {
   })
 
   it("reports progress, and stops at the time limit", () => {
-    const scenario = tossing({ heads: 1, edge: 3 }, [atMost("heads", "heads", 99)])
+    const scenario = tossing({ heads: 1, edge: 3 }, [atMost("heads", "heads", 999)])
     const seen: number[] = []
     shake(scenario, { seed: 1, numRuns: 25, onProgress: ({ runs }) => seen.push(runs) })
     expect(seen).toEqual(Array.from({ length: 25 }, (_, nth) => nth + 1))
