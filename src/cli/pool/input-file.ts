@@ -1,6 +1,6 @@
 /**
  * The file in which a worker keeps the input that it executes. A strategy changes that input with each fault and call, but the parent
- * needs it only if the run never ends. A message for each change would cost a tenth of a search.
+ * needs it only if the run never ends. With a message for each change, the parent would decode them all.
  */
 import { fstatSync, readSync, writeSync } from "node:fs"
 import { deserialize, serialize } from "node:v8"
