@@ -3,11 +3,12 @@
  * the invariants that it declares.
  */
 
+import * as Result from "effect/Result"
 import { describe, expect, it } from "vitest"
 import { matrixRowsOf, replayCounterexample, shake } from "#search"
 import { reportOf } from "#search/report"
 import { type System, spellDesign } from "#simulator/kit"
-import { run } from "#simulator/run"
+import { openToken, run } from "#simulator/run"
 import { type FaultKind, faultShape } from "#simulator/world"
 import { isLong, isMain, rotating, runs, sample } from "../support/thorough/scale.ts"
 import { expectAsDeclared, systems } from "./design-checks.ts"
@@ -52,10 +53,10 @@ describe.each(systems)("$name", ({ system, storm }) => {
     // Only `available` has that hint, and only it sets `returnsWithin`.
     const available = system.invariants.flatMap(({ name, returnsWithin }) => (returnsWithin === undefined ? [] : name))
     for (const [invariant, token] of stored.filter(([name]) => available.includes(name))) {
-      const input = replayCounterexample(storm, token, invariant) ?? expect.fail(token)
+      const { input } = Result.getOrThrow(openToken(token, [storm]))
       const result = run(storm, input)
-      const because = result.invariants.find(({ name }) => name === invariant)?.violation?.because
-      if (because?.startsWith("no fault interferes"))
+      const { because } = result.invariants.find(({ name }) => name === invariant)?.violation ?? expect.fail(token)
+      if (because.startsWith("no fault interferes"))
         expect(reportOf({ scenario: storm, input, result, invariant }).hint, token).toBeUndefined()
     }
   })

@@ -10,7 +10,7 @@
 import { createHash } from "node:crypto"
 import { readFileSync, writeFileSync } from "node:fs"
 import { inputOfRun, withBatchDesign } from "#search"
-import { inBatch } from "#simulator/kernel"
+import { inBatch, keepNativeLookups } from "#simulator/kernel"
 import { type Input, type RunResult, run, type Scenario } from "#simulator/run"
 import { scenarios } from "#systems"
 import { withProgress } from "./progress.ts"
@@ -60,6 +60,7 @@ const designFingerprints = (storm: Scenario): readonly string[] => {
 }
 
 if (process.argv[1] === import.meta.filename) {
+  keepNativeLookups()
   const isPrinted = process.argv.includes("--print")
   const isStorm = ({ name }: Scenario) => name.endsWith("/storm")
   const selected = isPrinted && process.argv.includes("--storms") ? scenarios.filter(isStorm) : scenarios

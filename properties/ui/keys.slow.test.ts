@@ -1,9 +1,12 @@
 /** A key acts on what the screen shows, and the screen offers only keys that act. */
+import * as Result from "effect/Result"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { type LessonStep, noProgress } from "#lessons"
-import { scenarioNamed } from "#systems"
+import { type LessonStep, lessons, noProgress } from "#lessons"
+import { scenarioNamed, scenarios } from "#systems"
 import { searchInSteps } from "../../src/cli/talk/search-in-steps.ts"
+import { parseTalk } from "../../src/cli/talk/talk-file.ts"
+import { tenMinutes } from "../../src/cli/talk/ten-minutes.ts"
 import type { NavigatorOptions } from "../../src/ui/navigator.ts"
 import { TopScreen } from "../../src/ui/screens/top.tsx"
 import { isThorough, runs } from "../support/thorough/scale.ts"
@@ -13,6 +16,13 @@ import { toLesson, toRun, toSystem, User } from "./user.ts"
 const inRun = () => new User(toRun("replication/lost-write"))
 const inTalk = () => new User({ _tag: "talk" })
 const inRunOfTalk = () => inTalk().does("space space")
+/** A property reopens its screen for each case. In CI, its talk therefore shows replication, whose runs open much sooner than the cluster's. */
+const lightTalk = tenMinutes
+  .replace("run cluster/region-lost", "run replication/failover")
+  .replace("run cluster/lost-order", "run replication/lost-write")
+const slides = Result.getOrThrow(parseTalk(isThorough ? tenMinutes : lightTalk, lessons, scenarios))
+const inRunOfLightTalk = () =>
+  new User({ _tag: "talk" }, { talk: () => ({ slides, begins: () => {} }) }).does("space space")
 const atEndOfTalk = () => {
   const user = inTalk()
   while (user.navigator.top?._tag === "talk" && user.navigator.top.model.isUnfinished) user.does("n")
@@ -48,8 +58,8 @@ describe("each key in the key bar changes the screen", () => {
     ["a challenge", () => inLesson("quorums", "break it")],
     ["a puzzle", () => inLesson("consistent-hashing", "break it")],
     ["a repair", () => inLesson("quorums", "repair it")],
-    ["the talk", inRunOfTalk],
-    ["the talk, after a fault of the speaker", () => inRunOfTalk().does("down x 1s")],
+    ["the talk", inRunOfLightTalk],
+    ["the talk, after a fault of the speaker", () => inRunOfLightTalk().does("down x 1s")],
   ])("in %s", (_, open) =>
     fc.assert(
       fc.property(fc.array(step, { minLength: 12, maxLength: 12 }), (steps) => {
@@ -129,8 +139,8 @@ describe("text", () => {
       () => new User(toRun("dynamo/stale-read")).does("space wait space wait space tab tab /"),
     ],
     ["the faults of a challenge", () => inLesson("quorums", "break it").does("f /")],
-    ["the designs in the talk", () => inRunOfTalk().does("d /")],
-    ["the trace in the talk", () => inRunOfTalk().does("tab tab /")],
+    ["the designs in the talk", () => inRunOfLightTalk().does("d /")],
+    ["the trace in the talk", () => inRunOfLightTalk().does("tab tab /")],
     ["the home screen", () => new User("lessons").does("/")],
   ])("stays in the filter of %s", (_, open) =>
     fc.assert(

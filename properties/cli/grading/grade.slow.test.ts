@@ -103,22 +103,29 @@ it("reads capital letters in a lesson's answers, and says what it cannot read", 
 })
 
 it("grades the file that a student saves from the terminal, and gives no points for a corrected fix", async () => {
-  write({ "lessons.ts": readFileSync("homework.ts", "utf8").replace(/.*exercise:.*\n/g, ""), "class/di/notes": "" })
-  const save = ["lesson", "async-replication", "--save", "class/di/async-replication.txt"]
-  expect(await runCli(...save)).toMatchObject({ code: 3, err: [expect.stringContaining("no answers are saved")] })
-  const taken = lessons.find(({ name }) => name === "async-replication") ?? expect.fail()
-  const gradeOf = async (given: Submission) => {
-    new ProgressStore().keep(taken, { ...noProgress, ...given })
-    expect(await runCli(...save)).toMatchObject({ code: 0 })
-    return (await runCliJson("grade", "lessons.ts", "class")).json.students
-  }
-  expect(await gradeOf({ answers: "b" })).toMatchObject([{ points: 1 }])
+  write({ "lessons.ts": readFileSync("homework.ts", "utf8").replace(/.*exercise:.*\n/g, "") })
+  const fileOf = (student: string) => `class/${student}/async-replication.txt`
+  const save = () => runCli("lesson", "async-replication", "--save", "saved.txt")
   const all = { answers: "b", solution: "isolate:n1@2s+1300ms", repair: "a" }
-  expect(await gradeOf({ ...all, firstRepair: "a" })).toMatchObject([{ points: 3 }])
-  expect(await gradeOf({ ...all, firstRepair: "c" })).toMatchObject([
+  const students: Readonly<Record<string, Submission>> = {
+    begins: { answers: "b" },
+    completes: { ...all, firstRepair: "a" },
+    corrects: { ...all, firstRepair: "c" },
+  }
+  expect(await save()).toMatchObject({ code: 3, err: [expect.stringContaining("no answers are saved")] })
+  const taken = lessons.find(({ name }) => name === "async-replication") ?? expect.fail()
+  for (const [student, given] of Object.entries(students)) {
+    new ProgressStore().keep(taken, { ...noProgress, ...given })
+    // Each save replaces the command's own file, of which the student hands in a copy.
+    expect(await save()).toMatchObject({ code: 0 })
+    write({ [fileOf(student)]: readFileSync("saved.txt") })
+  }
+  expect((await runCliJson("grade", "lessons.ts", "class")).json.students).toMatchObject([
+    { points: 1 },
+    { points: 3 },
     { points: 2, parts: [{ reason: "2 of 3 right, and 1 on a later try" }] },
   ])
-  const [, command = ""] = /^npx snowglobe (.*)/m.exec(readFileSync(save[3] ?? "", "utf8")) ?? []
+  const [, command = ""] = /^npx snowglobe (.*)/m.exec(readFileSync(fileOf("corrects"), "utf8")) ?? []
   expect(await runCli(...command.split(" "))).toMatchObject({ code: 1 })
 })
 

@@ -1,15 +1,17 @@
 /** A computed card explains itself: it names the roles, the faults and the wrong decision, and is true of its run. */
 import { describe, expect, it } from "vitest"
+import { type BatchOptions, shrinkFound } from "#search"
 import { cardOf } from "#search/report"
 import { parseDesign } from "#simulator/kit"
-import { type Card, type CardSide, describeFault, type RunResult, run, toSeconds } from "#simulator/run"
+import { type Card, type CardSide, describeFault, type RunResult, run, type Scenario, toSeconds } from "#simulator/run"
 import { scenarioNamed } from "#systems"
 import { rowsOf } from "#ui/diagrams"
 import { describeFlaw } from "../../../src/search/report/analysis/slice.ts"
 import type { ColourLevel } from "../../../src/ui/terminal/ansi.ts"
+import { findingWithin } from "../../support/known-violation.ts"
 import { isThorough, sample } from "../../support/thorough/scale.ts"
 import { faults } from "../../systems/play.ts"
-import { failingScripts, findingOfScript, isPattern, search } from "../../tools/report-cases.ts"
+import { failingScripts, findingOfScript, isPattern } from "../../tools/report-cases.ts"
 import { cardFrameOf } from "../../ui/diagrams/card-frame.ts"
 
 const cardOfRun = (result: RunResult, invariant: string): Card =>
@@ -22,10 +24,19 @@ const diagramOf = (side: CardSide | undefined) => {
 
 const stepsOf = ({ problem }: Card) => problem.lines.filter(({ step }) => step !== undefined)
 
+/** The shrunk counterexample of a search within 1,000 runs. `knownRun` is a run that has the violation, counted from 0. */
+const counterexampleOf = (scenario: Scenario, batch: BatchOptions, knownRun = 0) => {
+  const finding = findingWithin(scenario, batch, { numRuns: 1000, knownRun })
+  return finding?._tag === "violation" ? shrinkFound(scenario, batch, finding) : expect.fail("No run fails.")
+}
+
+/** The runs that have a design's first violation under seed 1, where many pass before it. */
+const knownRuns: Readonly<Record<string, number>> = { "read=wall-clock-lease": 64, "settle=auto": 4 }
+
 /** The card of the shrunk counterexample that a search of random runs finds. */
 const found = (system: string, design: string) => {
   const scenario = scenarioNamed(`${system}/storm`)
-  const { input, invariant } = search(scenario, parseDesign(design), 1) ?? expect.fail("No run fails.")
+  const { input, invariant } = counterexampleOf(scenario, { seed: 1, design: parseDesign(design) }, knownRuns[design])
   const result = run(scenario, input)
   return { result, invariant, card: cardOfRun(result, invariant) }
 }
@@ -80,7 +91,7 @@ it.each(
 describe("the card of a shrunk counterexample", () => {
   it("has the fault, the wrong decision and the loss as steps, and names the regions", () => {
     const scenario = scenarioNamed("cluster/first-minute")
-    const { input, invariant } = search(scenario, {}, 1) ?? expect.fail("No run fails.")
+    const { input, invariant } = counterexampleOf(scenario, { seed: 1 })
     const card = cardOfRun(run(scenario, input), invariant)
     expect(stepsOf(card).map(({ text }) => text)).toEqual([
       "s1a commits without waiting for any replica.",
@@ -183,8 +194,12 @@ describe("the words of a card", () => {
   })
 })
 
-it.each([1, 2])("a write that the primary has not synced is lost with at most 3 faults, under seed %i", (seed) => {
-  const { input } = search(scenarioNamed("replication/storm"), { ack: "unsynced-primary" }, seed) ?? expect.fail()
+it.each([
+  [1, 50],
+  [2, 73],
+])("a write that the primary has not synced is lost with at most 3 faults, under seed %i", (seed, knownRun) => {
+  const batch = { seed, design: { ack: "unsynced-primary" } }
+  const { input } = counterexampleOf(scenarioNamed("replication/storm"), batch, knownRun)
   expect(input.faults.length).toBeLessThanOrEqual(3)
 })
 
