@@ -61,10 +61,20 @@ it.each([
   [["BEGIN", "NOTIFY room", "LISTEN room", "COMMIT"], 0],
   [["BEGIN", "NOTIFY room", "ROLLBACK", "LISTEN room"], 0],
   [["BEGIN", "NOTIFY room", "COMMIT", "LISTEN room"], 1],
+  [["BEGIN; NOTIFY room; COMMIT", "LISTEN room"], 1],
+  [["BEGIN; NOTIFY room; ROLLBACK", "LISTEN room"], 0],
+  [["BEGIN", "NOTIFY room; COMMIT", "NOTIFY room", "LISTEN room"], 2],
+  [["BEGIN", "NOTIFY room", "COMMIT → ERROR 40001", "NOTIFY room", "LISTEN room"], 1],
+  [["BEGIN", "NOTIFY room", "SAVEPOINT s", "ROLLBACK TO s", "COMMIT", "LISTEN room"], 1],
+  [["CREATE TABLE t (id int); LISTEN room", "NOTIFY room", "LISTEN room"], 0],
+  [["CREATE FUNCTION f() AS $f$ SELECT 1; NOTIFY room $f$ → CREATE FUNCTION", "LISTEN room"], 0],
+  [["DO $$ BEGIN PERFORM pg_notify('room', ''); END $$ → DO", "LISTEN room"], 1],
 ])("of the statements %j, a listener misses %i", (texts, count) => {
-  const statements = texts.map(
-    (sql, index) => ({ index, value: { _tag: "SqlStatement", sql, result: sql.split(" ")[0] } }) as Entry,
-  )
+  const statements = texts.map((text, index) => {
+    // Unless the text gives the result, that has a command tag for each statement.
+    const [sql = "", result = sql.replace(/(\w+)[^;]*/g, "$1")] = text.split(" → ")
+    return { index, value: { _tag: "SqlStatement", sql, result } } as Entry
+  })
   const connection = { nodes: [0, 1], ends: [undefined, undefined], statements } as Partial<TracedConnection>
   expect(missedMessagesIn([connection as TracedConnection])).toHaveLength(count)
 })

@@ -5,7 +5,7 @@
 
 import { type Entry, Kind } from "#simulator/kernel"
 import { isRedisCommand, isSqlStatement, isStatement } from "#simulator/kit"
-import { client, server, type TracedConnection } from "./connections.ts"
+import { client, opensTransaction, server, type TracedConnection, transactionEndOf } from "./connections.ts"
 
 /** The channels, patterns and shard channels of Redis are separate. Postgres has only channels. */
 type Family = "channel" | "pattern" | "shard"
@@ -44,17 +44,16 @@ const actionsOfRedis = ([name = "", ...channels]: readonly string[]): readonly A
 const sqlVerbs = { listen: "subscribe", unlisten: "unsubscribe", notify: "publish" } as const
 const sqlActions = /(?:^|;)\s*(listen|unlisten|notify)\b\s*(?:"([^"]+)"|([^\s,;*]+)|\*)|\bpg_notify\s*\(\s*'([^']+)'/gi
 
+/** A `CREATE` statement, up to a semicolon outside quotes. The function or rule that it defines may contain actions, which it does not execute. */
+const definitions = /(?<=^|;)\s*create\b(?:(\$\w*\$).*?\1|'[^']*'|[^;])*/gis
+
 /** Postgres folds a name to lower case, unless it is quoted. */
 const actionsOfSql = (sql: string): readonly Action[] =>
-  [...sql.matchAll(sqlActions)].map(([, keyword = "notify", quoted, plain, argument]) => {
+  [...sql.replace(definitions, "").matchAll(sqlActions)].map(([, keyword = "notify", quoted, plain, argument]) => {
     const channel = quoted ?? argument ?? plain?.toLowerCase()
     const verb = sqlVerbs[keyword.toLowerCase() as keyof typeof sqlVerbs]
     return { verb, family: "channel", channels: channel === undefined ? [] : [channel] }
   })
-
-/** The definition of a function or a rule may contain such actions, but does not execute them. */
-const defines = /^\s*(?:create|do)\b/i
-const [begins, commits, rollsBack] = [/^(?:BEGIN|START)/, /^COMMIT/, /^ROLLBACK/]
 
 /** The actions of a connection, each with the entry at which it takes effect. In a transaction of Postgres, that is the commit. */
 function* actionsOf({ statements }: TracedConnection): Generator<readonly [Entry, Action]> {
@@ -62,12 +61,15 @@ function* actionsOf({ statements }: TracedConnection): Generator<readonly [Entry
   for (const entry of statements) {
     const { value } = entry
     if (isRedisCommand(value)) for (const action of value.pubSub?.flatMap(actionsOfRedis) ?? []) yield [entry, action]
-    if (!isSqlStatement(value) || /^(ERROR|waits)/.test(value.result) || defines.test(value.sql)) continue
-    if (begins.test(value.result)) uncommitted ??= []
-    if (rollsBack.test(value.result) && !/\bto\b/i.test(value.sql)) uncommitted = undefined
-    const actions = [...(uncommitted ?? []), ...actionsOfSql(value.sql)]
-    uncommitted = uncommitted === undefined || commits.test(value.result) ? undefined : actions
-    if (uncommitted === undefined) for (const action of actions) yield [entry, action]
+    if (!isSqlStatement(value) || value.result.startsWith("waits")) continue
+    const own = /(^|; )ERROR/.test(value.result) ? [] : actionsOfSql(value.sql)
+    const end = transactionEndOf(value)
+    if (end === undefined && (uncommitted !== undefined || opensTransaction(value))) {
+      uncommitted = [...(uncommitted ?? []), ...own]
+      continue
+    }
+    if (end !== "rollback") for (const action of [...(uncommitted ?? []), ...own]) yield [entry, action]
+    uncommitted = opensTransaction(value) ? [] : undefined
   }
 }
 
