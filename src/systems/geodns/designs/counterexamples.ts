@@ -65,6 +65,8 @@ export const counterexamples: Counterexamples = {
       "sg1.jVTBSgQxDP2VkOtOIZ0BD3OQ9eYPLAjioc5GZ5naLE3rIOK_S2e6OCwK9pLw0vdCXmke8a6cw_30MAlsf5uy6kmCGmU2aeRTNDIHM4wuvLJig9XLi3-2VehaIrBEcEMEnSXCBsWCtCDloX9zbtXDBufRJexRk0u5yIc0LqOql7QkORwF-xfnlTezXfMHF9P_2V5k-rP3YlROfVZTloG5zWpm1rSnXUfUlBLnBbkurRuk8vbWEu26olsRqLeh0iG4N1aO7xztJm8hsopf0Ev2g3VwjvJcamtsa-wg8Gw-JE7gRU1xx7OCl3CUgA01n6jnuigkDIxfT980yAs",
   },
   "stub=forever": {
+    available:
+      "sg1.XZTPbsIwDMZfxfKVRkqTjAE3ngEkhNAOqfBGRUhK3LRCvPwUGtRpF3_-c7E--ecTHvZsR7vbri5HmGnTYAfbuoJase1t1Rm0UVLCKgcJwtw_L10mUq_BGZkt-29Qk6YbLOXQctvjvEli8eJN16ZWSiZeLI0xyw-VGCssU0gsRuIeKE3q7Y2Y4kCx_pMriMTBvbrvbO5p6GJo8mxSVVSDp1E8QryCCyys_yFHDC74c_BYyeqJ3KcGN_gdYn4TE0KdxK9f-GEP",
     "traffic-follows-the-policy":
       "sg1.TZPBCoNADER_JeTsQtWe-gmFXnroRTyozVrpdiPJqkjpv5e1SoXADDO3Ia_A8dLeznLkqzawpy1IZW3XGMvO8aQmPMj07Lom_ta647ZdmipkigkuV5SLGdREhoAGM5EG8NWLlGQkSXc-AyFlt6Sb-2c59MJ17H6arZqDp8nMLE9wrKbyLTlScOzv7DE5JG_UMNR4QssSocZP-QU_Bkj",
   },
