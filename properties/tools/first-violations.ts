@@ -1,5 +1,5 @@
 /**
- * `npm run generate -- first-violations [SEEDS]` regenerates search/shrink/first-violations.ts, which caches the number of the first failing run for each
+ * `npm run generate -- first-violations [SEEDS]` regenerates search/shrink/first-violations.ts, which caches the number of an early failing run for each
  * seed. The shrinking tests read it, so that they need not search for those runs.
  */
 import { execFileSync } from "node:child_process"
@@ -20,7 +20,7 @@ const rows = Array.from(cases, (value) => {
 const file = join(import.meta.dirname, "../search/shrink/first-violations.ts")
 writeFileSync(
   file,
-  `/** Written by \`npm run generate -- first-violations\`. For each flawed design and the seeds 1, 2, 3 …, the number of the first violating run. */
+  `/** Written by \`npm run generate -- first-violations\`. For each flawed design and the seeds 1, 2, 3 …, the number of an early violating run. */
 export const firstViolations: Readonly<Record<string, readonly number[]>> = {
 ${rows.join("")}}
 `,

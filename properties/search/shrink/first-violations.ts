@@ -1,4 +1,4 @@
-/** Written by `npm run generate -- first-violations`. For each flawed design and the seeds 1, 2, 3 …, the number of the first violating run. */
+/** Written by `npm run generate -- first-violations`. For each flawed design and the seeds 1, 2, 3 …, the number of an early violating run. */
 export const firstViolations: Readonly<Record<string, readonly number[]>> = {
   "ack=local": [68, 69],
   "ack=memory": [49, 69],
