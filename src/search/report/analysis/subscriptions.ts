@@ -4,7 +4,7 @@
  */
 
 import { type Entry, Kind } from "#simulator/kernel"
-import { isRedisCommand, isSqlStatement, isStatement } from "#simulator/kit"
+import { isRedisCommand, isSqlStatement, isStatement, type SqlStatement } from "#simulator/kit"
 import { client, opensTransaction, server, type TracedConnection, transactionEndOf } from "./connections.ts"
 
 /** The channels, patterns and shard channels of Redis are separate. Postgres has only channels. */
@@ -44,16 +44,22 @@ const actionsOfRedis = ([name = "", ...channels]: readonly string[]): readonly A
 const sqlVerbs = { listen: "subscribe", unlisten: "unsubscribe", notify: "publish" } as const
 const sqlActions = /(?:^|;)\s*(listen|unlisten|notify)\b\s*(?:"([^"]+)"|([^\s,;*]+)|\*)|\bpg_notify\s*\(\s*'([^']+)'/gi
 
-/** A `CREATE` statement, up to a semicolon outside quotes. The function or rule that it defines may contain actions, which it does not execute. */
-const definitions = /(?<=^|;)\s*create\b(?:(\$\w*\$).*?\1|'[^']*'|[^;])*/gis
-
-/** Postgres folds a name to lower case, unless it is quoted. */
-const actionsOfSql = (sql: string): readonly Action[] =>
-  [...sql.replace(definitions, "").matchAll(sqlActions)].map(([, keyword = "notify", quoted, plain, argument]) => {
+/**
+ * The actions that a query has executed. Its text may also have some in a function, a rule or a block, so its command tags decide: each
+ * keyword has its own tag, and a call of `pg_notify` counts unless the query has such code.
+ */
+const actionsOfSql = ({ sql, result }: typeof SqlStatement.Type): readonly Action[] => {
+  const tags = result.split("; ")
+  if (tags.some((tag) => tag.startsWith("ERROR"))) return []
+  const hasCode = tags.some((tag) => /^(CREATE (FUNCTION|PROCEDURE|RULE|VIEW)|DO)$/.test(tag))
+  return [...sql.matchAll(sqlActions)].flatMap(([, keyword, quoted, plain, argument]) => {
+    if (keyword === undefined ? hasCode : !tags.includes(keyword.toUpperCase())) return []
+    // Postgres folds a name to lower case, unless it is quoted.
     const channel = quoted ?? argument ?? plain?.toLowerCase()
-    const verb = sqlVerbs[keyword.toLowerCase() as keyof typeof sqlVerbs]
+    const verb = sqlVerbs[(keyword ?? "notify").toLowerCase() as keyof typeof sqlVerbs]
     return { verb, family: "channel", channels: channel === undefined ? [] : [channel] }
   })
+}
 
 /** The actions of a connection, each with the entry at which it takes effect. In a transaction of Postgres, that is the commit. */
 function* actionsOf({ statements }: TracedConnection): Generator<readonly [Entry, Action]> {
@@ -62,7 +68,7 @@ function* actionsOf({ statements }: TracedConnection): Generator<readonly [Entry
     const { value } = entry
     if (isRedisCommand(value)) for (const action of value.pubSub?.flatMap(actionsOfRedis) ?? []) yield [entry, action]
     if (!isSqlStatement(value) || value.result.startsWith("waits")) continue
-    const own = /(^|; )ERROR/.test(value.result) ? [] : actionsOfSql(value.sql)
+    const own = actionsOfSql(value)
     const end = transactionEndOf(value)
     if (end === undefined && (uncommitted !== undefined || opensTransaction(value))) {
       uncommitted = [...(uncommitted ?? []), ...own]
