@@ -90,6 +90,26 @@ describe("each key in the key bar changes the screen", () => {
   )
 })
 
+describe("the key bar", () => {
+  it("offers to draw a request only for an event that a request has caused", () => {
+    const selecting = (text: string) => inRun().does(`trace / ${[...text].join(" ")} enter`)
+    expect(selecting("starts").keyBar).toMatch(/enter details(?!.*v draw)/)
+    expect(selecting("write").keyBar).toContain("v draw request")
+  })
+
+  it("shows all events on a, also from a filter", () => {
+    expect(inRun().does("trace / n 1 enter a").screen).toBe(inRun().does("trace a").screen)
+  })
+
+  it("offers only Esc in a menu whose filter matches nothing", () => {
+    expect(inRun().does("d / z z z").keyBar.trim()).toBe("esc clear")
+  })
+
+  it("turns from the board to the trace if the run proves to have no view", () => {
+    expect(inLesson("quorums", "repair it").does("b 4s tab").screen).toContain("╭ trace")
+  })
+})
+
 describe("no key discards an action of the user without a word", () => {
   const keys = fc.constantFrom(..."x x c h w left left , r space enter d 1s 3s".split(" "))
 
@@ -133,14 +153,14 @@ describe("text", () => {
 
   it.each<readonly [string, () => User]>([
     ["the commands, while an invariant is violated", () => inRun().does("x :")],
-    ["the trace, while an invariant is violated", () => inRun().does("x tab tab /")],
+    ["the trace, while an invariant is violated", () => inRun().does("x trace /")],
     [
       "the trace, while a script reaches its card",
-      () => new User(toRun("dynamo/stale-read")).does("space wait space wait space tab tab /"),
+      () => new User(toRun("dynamo/stale-read")).does("space wait space wait space trace /"),
     ],
     ["the faults of a challenge", () => inLesson("quorums", "break it").does("f /")],
     ["the designs in the talk", () => inRunOfLightTalk().does("d /")],
-    ["the trace in the talk", () => inRunOfLightTalk().does("tab tab /")],
+    ["the trace in the talk", () => inRunOfLightTalk().does("trace /")],
     ["the home screen", () => new User("lessons").does("/")],
   ])("stays in the filter of %s", (_, open) =>
     fc.assert(
@@ -216,13 +236,13 @@ describe("s", () => {
 })
 
 it("the trace keeps its keys at a violation", () => {
-  expect(inRun().does("x tab tab wait /").screen).toContain("filter: █")
+  expect(inRun().does("x trace wait /").screen).toContain("filter: █")
 })
 
 it("Esc clears the filter of the trace only on the trace, and leaves the invariants at once", () => {
-  const filtered = () => inRun().does("tab tab / n 1 enter")
+  const filtered = () => inRun().does("trace / n 1 enter")
   expect(filtered().screen).toContain("filter: n1")
-  expect(filtered().does("escape").screen).toBe(inRun().does("tab tab").screen)
+  expect(filtered().does("escape").screen).toBe(inRun().does("trace").screen)
   expect(filtered().does("tab escape").screen).toBe(inRun().screen)
 })
 

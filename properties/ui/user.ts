@@ -37,10 +37,11 @@ export class User {
     return this.screen.split("\n").at(-1) ?? expect.fail()
   }
 
-  /** Each word is the name of a key, a wall time such as `3s`, or `wait`, which lasts until nothing moves. */
+  /** Each word is the name of a key, a wall time such as `3s`, `wait` until nothing moves, or `trace`, which turns to that page. */
   does(script: string): this {
     for (const word of script.split(" ").filter((each) => each !== "")) {
       if (word === "wait") this.#wait(60)
+      else if (word === "trace") this.#turnToTrace()
       else if (/^[\d.]+s$/.test(word)) this.#wait(Number.parseFloat(word))
       else {
         this.navigator.press(word)
@@ -48,6 +49,11 @@ export class User {
       }
     }
     return this
+  }
+
+  #turnToTrace(): void {
+    for (let turns = 0; turns < 4 && !this.screen.includes("╭ trace"); turns++) this.does("tab")
+    expect(this.screen).toContain("╭ trace")
   }
 
   #wait(seconds: number): void {

@@ -1,6 +1,6 @@
 /** The pages that `tab` turns: which one is shown, the scenario's views, and the selection and the keys of the trace and the invariants. */
 
-import type { CardView, SequenceView } from "#simulator/run"
+import { type CardView, callOf, type SequenceView } from "#simulator/run"
 import { clamp } from "#simulator/util"
 import { isTimed } from "../diagrams/growing.ts"
 import { eventPage, requestPath } from "../pages/event.ts"
@@ -28,12 +28,16 @@ export class Pager {
   /** The page that the user has chosen, and the index of the selected invariant. */
   page: PageName = "board"
   invariant = 0
+  /** Whether one of the scenario's views may be shown. If any may not, the board stands in for them all. */
+  admits: (view: CardView) => boolean = () => true
   readonly #session: Session
   readonly #narrator: Narrator
   readonly #progress: Progress
   readonly #tracePanel: TracePanelState
   /** The path of a request, which is shown in place of the trace until the next key. */
   #requestPath: SequenceView | undefined
+  /** Whether the last key has turned from the board to views that are still being computed. */
+  #isTurning = false
 
   constructor(session: Session, narrator: Narrator, progress: Progress, tracePanel: TracePanelState) {
     this.#session = session
@@ -60,6 +64,12 @@ export class Pager {
     return this.#requestPath !== undefined
   }
 
+  /** Whether a client's request has caused the selected event of the trace. */
+  get selectsRequest(): boolean {
+    const [selected] = this.rows(1)
+    return selected !== undefined && callOf(this.#session.run.trace, selected.entry.index) >= 0
+  }
+
   openFirst(): void {
     this.page = this.#pages[0]
   }
@@ -70,6 +80,14 @@ export class Pager {
     const shown = this.shown
     do this.page = pages[pages.indexOf(this.page) + 1] ?? pages[0]
     while (this.shown === shown && !this.#progress.isPreparing)
+    this.#isTurning = shown === "board" && this.page === "view" && this.#progress.isPreparing
+  }
+
+  /** Turns on if the views that a turn has waited for have nothing to show. */
+  completeTurn(): void {
+    if (!this.#isTurning || this.#progress.isPreparing) return
+    this.#isTurning = false
+    if (this.shown === "board") this.turn()
   }
 
   /** Moves the selection of a list by a number of rows. */
@@ -80,6 +98,7 @@ export class Pager {
 
   /** Handles the keys of the trace and the invariants. Returns whether the key was one of them. */
   press(key: string, screen: Screen): boolean {
+    this.#isTurning = false
     if (this.showsRequest) {
       this.#requestPath = undefined
       return true
@@ -145,7 +164,8 @@ export class Pager {
     if (this.#requestPath !== undefined) return [this.#requestPath]
     if (this.page !== "view" || this.#progress.isPastScript || this.#progress.isOverdue) return []
     const { views = [], decidedAt = 0 } = this.#narrator.views() ?? {}
-    return this.#session.at >= decidedAt ? views : views.filter(isTimed)
+    const current = this.#session.at >= decidedAt ? views : views.filter(isTimed)
+    return current.every(this.admits) ? current : []
   }
 
   /** The page on the screen. It differs from the chosen one while a request is drawn, or if there is no view to show. */

@@ -202,13 +202,15 @@ export class Overlays {
     const items = this.#rows(open)
     const choices = items.filter(isChoice)
     const selected = choices[open.chosen]
+    const leave = `esc ${escapeLabel(open)}`
     const overlay: MenuOverlay = {
       _tag: "menu",
       title: open.menu.title,
       items,
       isLong: open.isLong,
       chosen: selected === undefined ? -1 : items.indexOf(selected),
-      hint: open.menu.hint.replace("esc close", `esc ${escapeLabel(open)}`),
+      // The other keys need a row.
+      hint: selected === undefined ? leave : open.menu.hint.replace("esc close", leave),
     }
     const { filter, typing } = open.filter
     if (!typing && filter === "") return overlay

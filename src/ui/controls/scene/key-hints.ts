@@ -13,7 +13,7 @@ const listHints = (pager: Pager): readonly KeyHint[] => {
   if (pager.page !== "trace") return [turn, ...ofRows]
   const filters = [hint("/", "filter"), hint("a", "all")]
   if (pager.rows(1).length === 0) return [turn, ...filters]
-  return [turn, ...ofRows, ...filters, hint("v", "draw request")]
+  return [turn, ...ofRows, ...filters, ...(pager.selectsRequest ? [hint("v", "draw request")] : [])]
 }
 
 /** A script offers its card only after the last step, because the card gives the outcome away. */
