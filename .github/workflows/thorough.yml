@@ -20,7 +20,7 @@ env:
 jobs:
   thorough:
     runs-on: ubuntu-latest
-    timeout-minutes: 150
+    timeout-minutes: 240
     steps:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6
