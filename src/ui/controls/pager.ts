@@ -83,7 +83,7 @@ export class Pager {
     this.#isTurning = shown === "board" && this.page === "view" && this.#progress.isPreparing
   }
 
-  /** Turns on if the views that a turn has waited for have nothing to show. */
+  /** Goes to the next page if the views that a turn has waited for have nothing to show. */
   completeTurn(): void {
     if (!this.#isTurning || this.#progress.isPreparing) return
     this.#isTurning = false
