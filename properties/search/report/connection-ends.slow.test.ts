@@ -63,6 +63,8 @@ it.each([
   [["BEGIN", "NOTIFY room", "COMMIT", "LISTEN room"], 1],
   [["BEGIN; NOTIFY room; COMMIT", "LISTEN room"], 1],
   [["BEGIN; NOTIFY room; ROLLBACK", "LISTEN room"], 0],
+  [["BEGIN", "ROLLBACK; LISTEN room", "NOTIFY room", "LISTEN room"], 0],
+  [["BEGIN", "NOTIFY room; ROLLBACK; NOTIFY room", "LISTEN room"], 1],
   [["BEGIN", "NOTIFY room; COMMIT", "NOTIFY room", "LISTEN room"], 2],
   [["BEGIN", "NOTIFY room", "COMMIT → ERROR 40001", "NOTIFY room", "LISTEN room"], 1],
   [["BEGIN", "NOTIFY room", "SAVEPOINT s", "ROLLBACK TO s", "COMMIT", "LISTEN room"], 1],

@@ -68,13 +68,16 @@ function* actionsOf({ statements }: TracedConnection): Generator<readonly [Entry
     const { value } = entry
     if (isRedisCommand(value)) for (const action of value.pubSub?.flatMap(actionsOfRedis) ?? []) yield [entry, action]
     if (!isSqlStatement(value) || value.result.startsWith("waits")) continue
-    const own = actionsOfSql(value)
     const end = transactionEndOf(value)
-    if (end === undefined && (uncommitted !== undefined || opensTransaction(value))) {
-      uncommitted = [...(uncommitted ?? []), ...own]
+    if (end === "rollback") uncommitted = undefined
+    // The statements after a rollback in the same query still count.
+    const sql = end === "rollback" ? value.sql.replace(/^.*\b(rollback|abort)\b/is, "") : value.sql
+    const actions = [...(uncommitted ?? []), ...actionsOfSql({ ...value, sql })]
+    if (end !== "commit" && (uncommitted !== undefined || opensTransaction(value))) {
+      uncommitted = actions
       continue
     }
-    if (end !== "rollback") for (const action of [...(uncommitted ?? []), ...own]) yield [entry, action]
+    for (const action of actions) yield [entry, action]
     uncommitted = opensTransaction(value) ? [] : undefined
   }
 }
