@@ -1,8 +1,7 @@
 /** Runs before every test file: it fixes fast-check's seed, and measures the CPU time of the file and of each test. */
-import { existsSync, readFileSync } from "node:fs"
-import { setTimeout } from "node:timers/promises"
 import * as fc from "fast-check"
 import { afterAll, beforeEach, expect } from "vitest"
+import { cpuSeconds } from "./cost/process-tree.ts"
 import { seed } from "./thorough/scale.ts"
 
 // Each file starts with 100 runs for each property, also after a specification has changed that. `holds` would otherwise make up to 1,000.
@@ -22,24 +21,6 @@ const { write } = Object.getPrototypeOf(process.stderr)
 if (process.stderr.write === write)
   process.stderr.write = (...args: unknown[]) => isExpected(String(args[0])) || write.apply(process.stderr, args)
 
-const stat = "/proc/self/stat"
-const hasStat = existsSync(stat)
-
-/** CPU seconds of the child processes that have exited: `cutime` and `cstime` of proc(5). It is 0 except on Linux. */
-const childSeconds = (): number => {
-  if (!hasStat) return 0
-  const [user, system] = readFileSync(stat, "utf8")
-    .replace(/^.*\) /, "")
-    .split(" ")
-    .slice(13)
-  return (Number(user) + Number(system)) / 100
-}
-
-const cpuSeconds = (): number => {
-  const { user, system } = process.cpuUsage()
-  return (user + system) / 1e6 + childSeconds()
-}
-
 beforeEach(({ task }) => {
   const start = cpuSeconds()
   return () => {
@@ -50,8 +31,6 @@ beforeEach(({ task }) => {
 // The file has not been imported yet, so its time includes loading.
 const fileStart = cpuSeconds()
 // biome-ignore lint/correctness/noEmptyPattern: vitest reads the names of fixtures from this pattern
-afterAll(async ({}, file) => {
-  // A child process counts only after it has exited, and a worker that was just killed needs a moment for that.
-  for (let turn = 0; turn < 20 && process.getActiveResourcesInfo().includes("ProcessWrap"); turn++) await setTimeout(10)
+afterAll(({}, file) => {
   file.meta.cpuSeconds = cpuSeconds() - fileStart
 })
