@@ -1,7 +1,7 @@
-/** Runs before every test file: it fixes fast-check's seed, and measures the CPU time of the file and of each test. */
+/** Runs before every test file: it fixes fast-check's seed, and measures the cost of the file and of each test. */
 import * as fc from "fast-check"
 import { afterAll, beforeEach, expect } from "vitest"
-import { cpuSeconds } from "./cost/process-tree.ts"
+import { startMeter } from "./cost/meter.ts"
 import { seed } from "./thorough/scale.ts"
 
 // Each file starts with 100 runs for each property, also after a specification has changed that. `holds` would otherwise make up to 1,000.
@@ -22,15 +22,15 @@ if (process.stderr.write === write)
   process.stderr.write = (...args: unknown[]) => isExpected(String(args[0])) || write.apply(process.stderr, args)
 
 beforeEach(({ task }) => {
-  const start = cpuSeconds()
+  const costOfTest = startMeter()
   return () => {
-    task.meta.cpuSeconds = cpuSeconds() - start
+    task.meta.cost = costOfTest()
   }
 })
 
-// The file has not been imported yet, so its time includes loading.
-const fileStart = cpuSeconds()
+// The file has not been imported yet, so its cost includes loading.
+const costOfFile = startMeter()
 // biome-ignore lint/correctness/noEmptyPattern: vitest reads the names of fixtures from this pattern
 afterAll(({}, file) => {
-  file.meta.cpuSeconds = cpuSeconds() - fileStart
+  file.meta.cost = costOfFile()
 })

@@ -5,6 +5,7 @@
 import { spawn } from "@lydell/node-pty"
 import type { IBufferCell, Terminal } from "@xterm/headless"
 import xterm from "@xterm/headless"
+import { noteStart } from "../support/cost/started.ts"
 import { eventually } from "../support/eventually.ts"
 
 /** One character cell. `colour` is 0xRRGGBB, or undefined for the terminal's default. */
@@ -113,6 +114,7 @@ const [beginUpdate, endUpdate] = ["\u001b[?2026h", "\u001b[?2026l"]
 export const openPty = (command: readonly string[], options: PtyOptions = {}): Pty => {
   const { columns = 80, rows = 24, env = {} } = options
   const terminal = new xterm.Terminal({ cols: columns, rows, allowProposedApi: true, scrollback: 1000 })
+  noteStart()
   const pty = spawn("/bin/sh", ["-c", shell, "sh", ...command], {
     cols: columns,
     rows,
