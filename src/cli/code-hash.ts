@@ -9,7 +9,7 @@ import { importedBy } from "./load/imports.ts"
 
 const root = fileURLToPath(new URL("../..", import.meta.url))
 /** A clone hashes its sources, because its compiled files may be stale. */
-const ownRoot = join(root, existsSync(join(root, "src/index.ts")) ? "src" : "dist")
+const ownRoot = join(root, existsSync(join(root, "src/setup")) ? "src" : "dist")
 /** The libraries that affect every run. */
 const libraries = ["effect", "fast-check"]
 

@@ -3,20 +3,20 @@
  * in different ways.
  */
 import * as Effect from "effect/Effect"
+import { loadUi } from "../../../src/cli/load-ui.ts"
 import { exit, ownProcess } from "../../../src/cli/process/ownership.ts"
 import type { Size } from "../../../src/ui/terminal/canvas.ts"
 
 // As in the command, this passes uncaught errors on to the UI.
 ownProcess({ isWorker: false })
 
-// Node cannot run TSX sources, so import the build output.
-const built = (path: string) => import(new URL(`../../../dist/${path}.js`, import.meta.url).href)
-await Effect.runPromise((await built("cli/load-ui")).loadUi)
+// This sets the variables that React and Ink read when they load.
+await Effect.runPromise(loadUi)
 const { createElement } = await import("react")
-const { runApp }: typeof import("../../../src/ui/app.tsx") = await built("ui/app")
-const [{ Store }, { Panel }, { Lines }] = await Promise.all(
-  ["store", "components/panel", "components/text"].map((path) => built(`ui/${path}`)),
-)
+const { runApp } = await import("../../../src/ui/app.tsx")
+const { Store } = await import("../../../src/ui/store.ts")
+const { Panel } = await import("../../../src/ui/components/panel.tsx")
+const { Lines } = await import("../../../src/ui/components/text.tsx")
 
 const [moving = "moving"] = process.argv.slice(2)
 const pressed: string[] = []
@@ -33,7 +33,7 @@ const Screen = ({ width, height }: Size) => {
     { text: `keys ${pressed.join(" ")}.`, look: "accent" },
     { text: "✔ holds ✗ violated … unknown", look: "bad" },
     { text: `frame ${frames}`, look: "ok" },
-  ]
+  ] as const
   return createElement(Panel, { title: "fixture", width, height }, createElement(Lines, { lines }))
 }
 

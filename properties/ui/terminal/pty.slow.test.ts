@@ -7,10 +7,12 @@ import { describe, expect, it } from "vitest"
 import { openPty, type Pty, type PtyOptions } from "../../tools/pty.ts"
 
 const fixture = fileURLToPath(new URL("fixture.ts", import.meta.url))
+/** Node cannot load the JSX of the sources by itself. */
+const hooks = `--import=${new URL("../../../src/setup/source-hooks.js", import.meta.url)}`
 
 /** Starts the fixture in a new pseudo-terminal, and waits for its first frame. */
 const openFixture = async (args: readonly string[] = [], options: PtyOptions = {}): Promise<Pty> => {
-  const pty = openPty([process.execPath, fixture, ...args], { columns: 100, rows: 30, ...options })
+  const pty = openPty([process.execPath, hooks, fixture, ...args], { columns: 100, rows: 30, ...options })
   await pty.until("frame ")
   return pty
 }
@@ -47,7 +49,7 @@ describe("the terminal is restored", () => {
   it.concurrent.each(["ctrl+z", "SIGTSTP"])("while %s suspends the job, and the UI reopens on fg", async (how) => {
     using pty = openPty(["bash", "--norc", "--noprofile", "-i"], { columns: 100, rows: 30, env: { PS1: "shell> " } })
     await pty.until("shell>")
-    pty.press(`sh -c 'echo pid $$.; exec "${process.execPath}" "${fixture}"'\r`)
+    pty.press(`sh -c 'echo pid $$.; exec "${process.execPath}" "${hooks}" "${fixture}"'\r`)
     await pty.until("frame ")
     if (how === "SIGTSTP") process.kill(Number(/pid (\d+)\./.exec(pty.output())?.[1]), how)
     else pty.press("\u001a")

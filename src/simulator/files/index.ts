@@ -3,4 +3,5 @@
 export { isEnvFile, parseEnvFile, readEnvFiles } from "./env.ts"
 export { ContentError, formatFileError } from "./errors.ts"
 export { readJson } from "./json.ts"
+export { inSources } from "./own-sources.ts"
 export { decodeSource, decodeText, maxFileBytes, readBytes, readSource, readText } from "./text.ts"

@@ -3,6 +3,7 @@
  * them, so no module calls these functions while it loads: a page's script includes some of those modules.
  */
 import { readFileSync } from "node:fs"
+import { inSources } from "#simulator/files"
 
 const comment = /\/\*.*?\*\//gs
 const blankLine = /^\s*\n/gm
@@ -11,8 +12,5 @@ const blankLine = /^\s*\n/gm
 export const readCss = (file: URL): string => readFileSync(file, "utf8").replace(comment, "").replace(blankLine, "")
 
 /** The rules of the named files in this folder, in the order given. */
-export const readSheets = (...names: readonly string[]): string => {
-  // This module runs from `src`, from `dist` and in the bundle. In each case, the layer's index is 2 folders below the root.
-  const folder = new URL("../../src/web/styles/", import.meta.resolve("#web"))
-  return names.map((name) => readCss(new URL(name, folder))).join("")
-}
+export const readSheets = (...names: readonly string[]): string =>
+  names.map((name) => readCss(inSources(`web/styles/${name}`))).join("")
