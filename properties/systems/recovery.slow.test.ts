@@ -4,7 +4,6 @@ import { describe, expect, it } from "vitest"
 import { addFaults, type Input, type RunResult, resizeInput, type Scenario } from "#simulator/run"
 import { scenarios } from "#systems"
 import { runValid } from "../support/run-valid.ts"
-import { sample } from "../support/thorough/scale.ts"
 import { search, searchFor } from "../tools/flaws/mutant.ts"
 import { mutantsOf } from "../tools/flaws/mutants.ts"
 import { faults, violated } from "./play.ts"
@@ -83,19 +82,26 @@ it("counts an attempt whose lease expires towards the queue's limit", () => {
   expect(violatedWith("forever")).toEqual(["poison-is-dead-lettered"])
 })
 
+/** A part of each mutant's description, and the run that finds it, counted from 0. */
+const endless = {
+  cluster: { "partial batch": 100, "stays in the outbox": 0, "sees no healthy region": 5 },
+  replication: {
+    "rebuild of a replica": 1,
+    "never votes again": 1,
+    "compare-and-sets from a snapshot": 1,
+    "never writes again": 87,
+  },
+  queue: { "never polls again": 64, "repeats each ack": 2 },
+  geodns: { "more than the last region": 0, "failed lookup for 5 s": 3, "retries an order forever": 3 },
+}
+
 it("finds the mutants that never come back, or whose work never ends, within 200 runs", async () => {
-  const wanted = Object.entries({
-    cluster: /partial batch|stays in the outbox|sees no healthy region/,
-    replication: /rebuild of a replica|never votes again|never writes again|compare-and-sets from a snapshot/,
-    queue: /never polls again|repeats each ack/,
-    geodns: /more than the last region|failed lookup for 5 s|retries an order forever/,
-  }).flatMap(([system, pattern]) =>
-    mutantsOf(system)
-      .filter(({ description }) => pattern.test(description))
-      .map((mutant) => searchFor(system, mutant, 1, 200)),
+  const wanted = Object.entries(endless).flatMap(([system, knownRuns]) =>
+    Object.entries(knownRuns).map(([text, knownRun]) => {
+      const mutant = mutantsOf(system).find(({ description }) => description.includes(text)) ?? expect.fail(text)
+      return { ...searchFor(system, mutant, 1, 200), knownRun }
+    }),
   )
-  expect(wanted).toHaveLength(12)
-  const tried = sample(wanted, 3)
-  const results = await search(tried)
-  expect(tried.filter((_, nth) => results[nth]?.found === undefined)).toEqual([])
+  const results = await search(wanted)
+  expect(wanted.filter((_, nth) => results[nth]?.found === undefined)).toEqual([])
 })

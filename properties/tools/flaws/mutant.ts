@@ -7,6 +7,7 @@ import { readFileSync } from "node:fs"
 import { fileURLToPath } from "node:url"
 import { promisify } from "node:util"
 import type { Design } from "#simulator/kit"
+import { nodeFlags } from "../../support/node-flags.ts"
 
 interface Edit {
   /** The edited file, relative to `src`. */
@@ -69,6 +70,8 @@ export interface Search {
   readonly mutant?: Mutant
   readonly seed: number
   readonly runs: number
+  /** The run to start at, counted from 0. The earlier ones come last, so an outdated number only costs time. */
+  readonly knownRun?: number
   /** Whether to make all the runs and count their violations. The script is then left out, because it is no part of the search. */
   readonly counts?: boolean
   /** Whether to shrink the violation. */
@@ -96,7 +99,7 @@ export const isInSystem = ({ edits }: Mutant): boolean => edits.every(({ file })
 
 const searchInChild = async (searches: readonly Search[]): Promise<readonly SearchResult[]> => {
   const script = fileURLToPath(new URL("find.ts", import.meta.url))
-  const running = promisify(execFile)(process.execPath, ["--conditions=snowglobe-source", script], { timeout })
+  const running = promisify(execFile)(process.execPath, [...nodeFlags, script], { timeout })
   running.child.stdin?.end(JSON.stringify(searches))
   return JSON.parse((await running).stdout) as readonly SearchResult[]
 }
