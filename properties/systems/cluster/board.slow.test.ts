@@ -39,15 +39,26 @@ const textOf = (board: RunBoard, height = 21): string =>
 
 const regions = ["us-east", "us-west", "eu-west"]
 
+const confirmedOrders = successes(Calls, "order").map(({ id }) => id)
+
+/** `confirmed` gives the ids of the orders that have been confirmed so far. */
+type Visitor = (board: RunBoard, run: Run, confirmed: () => readonly string[]) => void
+
 /** Plays a script with a board beside it. `visit` runs every `millis` ms, between two events. */
-const watch = (scenario: Scenario, input: Input, millis: number, visit: (board: RunBoard, run: Run) => void) => {
+const watch = (scenario: Scenario, input: Input, millis: number, visit: Visitor) => {
   const run = new Run(scenario, input)
   const board = RunBoard.of(run)
+  // `collect` reads the whole trace, so its result is kept until the next call returns.
+  let confirmed: readonly string[] | undefined
   for (let [at, seen] = [millis * 1000, 0]; at <= input.calmAt; at += millis * 1000) {
     while (run.now < at && !run.ended) run.advance(at)
-    while (seen < run.trace.length) board.see(run.trace.entry(seen++))
+    while (seen < run.trace.length) {
+      const entry = run.trace.entry(seen++)
+      if (entry.kind === Kind.return) confirmed = undefined
+      board.see(entry)
+    }
     board.reach(at)
-    visit(board, run)
+    visit(board, run, () => (confirmed ??= collect(confirmedOrders, run.result())))
   }
   return { board, run }
 }
@@ -77,13 +88,13 @@ describe("the copies of an order", () => {
         (ack, spelled) => {
           const script = scenario.script(1, 3_000_000)
           const input = { ...script, design: { ...script.design, ack }, faults: faults(spelled.join()) }
-          watch(scenario, input, 13, (board, run) => {
+          watch(scenario, input, 13, (board, run, confirmedSoFar) => {
             const disks = replicas.map((id) => {
               const files = run.world.directory.node(id)?.disk.durable().values() ?? []
               return Array.from(files, (bytes) => Buffer.from(bytes).toString("latin1")).join()
             })
             const lost = board.tracker?.lost() ?? []
-            const confirmed = collect(successes(Calls, "order"), run.result()).map(({ id }) => id)
+            const confirmed = confirmedSoFar()
             const copies = confirmed
               .filter((id) => !lost.includes(id))
               .map((id) =>
@@ -122,10 +133,10 @@ describe("the copies of an order", () => {
           const at = 10 * step
           const input = { ...scenario.script(1, 1000 * at + 2e6), faults: faults(`${kind}:${region}@${at + 1}+2s`) }
           const before = { confirmed: [""], alone: [""] }
-          const { board } = watch(scenario, input, 10, ({ model }, run) => {
+          const { board } = watch(scenario, input, 10, ({ model }, run, confirmed) => {
             if (run.now !== 1000 * at) return
             const rows = model.columns[2]?.boxes?.[regions.indexOf(region)]?.rows ?? []
-            before.confirmed = collect(successes(Calls, "order"), run.result()).map(({ id }) => id)
+            before.confirmed = [...confirmed()]
             before.alone = rows.flatMap(({ cells = [] }) =>
               cells.flatMap(({ glyph, isMissing }) => (isMissing ? [] : (/(?<=\[).*(?=\])/.exec(glyph) ?? []))),
             )
@@ -145,9 +156,8 @@ describe("the legend", () => {
   const scenario = named("shard-joins")
 
   /** Checks every order in the shards against its entry in the legend. Returns the forms that it has seen, such as `[oN]`. */
-  const checkLegend = (board: RunBoard, run: Run): readonly string[] => {
+  const checkLegend = (board: RunBoard, run: Run, confirmed: readonly string[]): readonly string[] => {
     const { columns, legend = [] } = board.model
-    const confirmed = collect(successes(Calls, "order"), run.result()).map(({ id }) => id)
     const copies = (columns[2]?.boxes ?? [])
       .flatMap(({ rows = [] }) => rows)
       .flatMap(({ cells = [] }) => cells.filter(({ isMissing }) => !isMissing))
@@ -172,8 +182,8 @@ describe("the legend", () => {
       fc.property(fc.noShrink(fc.nat()), fc.constantFrom("local", "quorum"), (seed, ack) => {
         const input = { ...scenario.script(seed), design: { ack }, calmAt: 4_500_000 }
         const forms = new Set<string>()
-        watch(scenario, input, 37, (board, run) => {
-          for (const form of checkLegend(board, run)) forms.add(form)
+        watch(scenario, input, 37, (board, run, confirmed) => {
+          for (const form of checkLegend(board, run, confirmed())) forms.add(form)
         })
         expect([...forms]).toEqual(expect.arrayContaining(["oN", "(oN)", "~oN"]))
       }),
@@ -249,7 +259,7 @@ describe("the tallies", () => {
             ).toEqual([])
           },
         )
-        expect(countOf(whole, /region|only in/)).toBe(collect(successes(Calls, "order"), result).length)
+        expect(countOf(whole, /region|only in/)).toBe(collect(confirmedOrders, result).length)
       }),
       { numRuns: runs(8) },
     ))
