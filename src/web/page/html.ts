@@ -138,7 +138,7 @@ const embedScript = (script: string): string => {
 /** A user's code may throw only in a browser, even while the script loads. The page would then stop without a word. */
 const showErrors = `addEventListener("error",({error})=>error&&Object.assign(document.getElementById("warning"),{hidden:false,textContent:"This browser cannot simulate the run ("+error+"). Replay it in a terminal."}))`
 
-const start = `(async()=>{const e=document.getElementById("code"),t=e.textContent,b=new Uint8Array(t.length/5*4);for(let i=0,o=0;i<t.length;){let v=0;for(let n=0;n<5;n++){const c=t.charCodeAt(i++);v=v*85+(c===125?20:c-40)}for(const u of[16777216,65536,256,1])b[o++]=v/u&255}const s=document.createElement("script");s.textContent=await new Response(new Blob([b.subarray(0,e.dataset.size)]).stream().pipeThrough(new DecompressionStream("gzip"))).text();document.head.append(s)})()`
+const start = `(async()=>{const e=document.getElementById("code"),t=e.textContent,b=new Uint8Array(t.length/5*4),d=new DataView(b.buffer);for(let i=0,o=0;i<t.length;o+=4){let v=0;for(let n=0;n<5;n++){const c=t.charCodeAt(i++);v=v*85+(c===125?20:c-40)}d.setUint32(o,v)}const s=document.createElement("script");s.textContent=await new Response(new Blob([b.subarray(0,e.dataset.size)]).stream().pipeThrough(new DecompressionStream("gzip"))).text();document.head.append(s)})()`
 
 const sentence = (text: string): string => `${capitalize(text).replace(/\.$/, "")}.`
 
