@@ -26,7 +26,7 @@ describe.skipIf(chromium === undefined).each(["tap", "touch"] as const)("a %s", 
   const open = async (html: string) => {
     const file = join(folder, "page.html")
     writeFileSync(file, html)
-    const page = await browser.open(file)
+    const page = await browser.open(file, true)
     await page.until(`${byId("target")} !== null && document.readyState === "complete"`)
     return page
   }

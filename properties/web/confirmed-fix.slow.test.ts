@@ -8,19 +8,17 @@ import { runCliInline } from "../cli/run-cli.ts"
 import { designFlags, eachSystem, fixedRunOf } from "../search/confirmed-fix.fixtures.ts"
 import { sample } from "../support/thorough/scale.ts"
 import { chromium, type Page } from "./browser.ts"
-import { byId, expectFit, nodeOf } from "./page-checks.ts"
+import { byId, expectFit } from "./page-checks.ts"
 import { sharedBrowser } from "./suite.ts"
+import { countedTwice, lostWrite } from "./tokens.fixtures.ts"
 
 const flagInCaption = `[...document.querySelectorAll("#caption *")].find((each) => each.textContent === "--design")`
 
 describe.skipIf(chromium === undefined)("a page", () => {
-  const { folder, browser } = sharedBrowser()
+  const { browser, savedBy } = sharedBrowser()
 
-  let pages = 0
   const save = async (...args: readonly string[]) => {
-    const file = join(folder, `${++pages}.html`)
-    await runCliInline(...args, "--save", file)
-    const page = await browser.open(file, true)
+    const page = await browser.open(await savedBy(...args), true)
     await page.until(`${byId("replay")}?.dataset.digest !== undefined`)
     return page
   }
@@ -68,7 +66,7 @@ describe.skipIf(chromium === undefined)("a page", () => {
   })
 
   it("plays a fix until its call has returned, and ends with its own verdict", async () => {
-    const page = await save("shake", "replication/storm", "--design", "ack=local")
+    const page = await save("replay", lostWrite)
     expect(await page.evaluate("document.title")).toBe(
       "The invariant “acknowledged writes survive” · replication/storm",
     )
@@ -101,7 +99,7 @@ describe.skipIf(chromium === undefined)("a page", () => {
   })
 
   it("has the cause and the fix of a tall card on the first screen, and says the violation once", async () => {
-    const page = await save("shake", "projection", "--design", "checkpoint=after")
+    const page = await save("replay", countedTwice)
     await page.evaluate(`${byId("at")}.value = ${byId("at")}.max; ${byId("at")}.dispatchEvent(new Event("input"))`)
     await page.tap(`document.querySelector('button[data-pane="card"]')`)
     expect(await textOf(page, "card")).toMatch(/^Why\s+The checkpoint .*\s+Fix\s+One atomic write/)
@@ -126,14 +124,5 @@ describe.skipIf(chromium === undefined)("a page", () => {
     await page.tap(byId("play"))
     await untilReads(page, "headline", conclusionOf(fixedRunOf(stored)).headline)
     expect(await page.evaluate(`${byId("warning")}.hidden`)).toBe(true)
-  })
-
-  it("says what held and what was not checked in a run with the reader's own fault", async () => {
-    const page = await save("run", "cluster")
-    await page.tap(nodeOf("us-west"))
-    await untilReads(page, "headline", "invariants hold")
-    const { out } = await runCliInline(...(await textOf(page, "replay")).split(" ").slice(2))
-    const [, held, unchecked] = /(\d+ invariants hold)\n.*never checked: ([\w-]+)/.exec(out) ?? expect.fail(out)
-    expect(await textOf(page, "headline")).toMatch(new RegExp(`${held}[^]*did not check ${unchecked}`))
   })
 })

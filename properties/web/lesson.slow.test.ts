@@ -1,42 +1,31 @@
 /** A lesson in a browser, off its script: reloads, changed choices, keys on focused controls, and storage that fails. */
 
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"
-import { tmpdir } from "node:os"
+import { mkdtempSync, readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { pathToFileURL } from "node:url"
-import { afterAll, assert, beforeAll, describe, expect, it, onTestFinished } from "vitest"
+import { afterEach, assert, beforeAll, describe, expect, it, onTestFinished } from "vitest"
 import { LessonRunner, lessons, textHashesOf } from "#lessons"
 import { scenarios } from "#systems"
 import { runCliInline } from "../cli/run-cli.ts"
-import { isThorough } from "../support/thorough/scale.ts"
-import { type Browser, chromium, openBrowser, type Page } from "./browser.ts"
+import { chromium, type Page } from "./browser.ts"
 import { buttonOf, pressButton, saveLesson, untilPanel } from "./lesson-page.ts"
 import { accessibilityViolations, byId, nodeOf, windows } from "./page-checks.ts"
+import { sharedBrowser } from "./suite.ts"
 
 const lesson = lessons.find(({ name }) => name === "async-replication")
 assert(lesson)
 
 describe.skipIf(chromium === undefined)("the page of a lesson", () => {
-  const folder = mkdtempSync(join(tmpdir(), "snowglobe-lesson-"))
-  let browser: Browser
+  const { folder, browser } = sharedBrowser()
   let file: string
   beforeAll(async () => {
-    browser = await openBrowser()
     file = await saveLesson(folder, new LessonRunner(scenarios), lesson)
     writeFileSync(join(folder, "next.html"), "<title>next</title>")
-  })
-  afterAll(async () => {
-    await browser[Symbol.asyncDispose]()
-    rmSync(folder, { recursive: true })
   })
 
   const open = async (prelude = "", isStill = true): Promise<Page> => {
     const page = await browser.open(file, isStill, prelude)
-    onTestFinished(async () => {
-      const problems = page.problems()
-      await page.close()
-      expect(problems).toEqual([])
-    })
+    onTestFinished(() => expect(page.problems()).toEqual([]))
     await untilPanel(page, /Introduction/)
     return page
   }
@@ -56,33 +45,42 @@ describe.skipIf(chromium === undefined)("the page of a lesson", () => {
   const toFixes: readonly Click[] = [...toChallenge, ["enter", /Choose a fix/]]
   const toSummary: readonly Click[] = [...toFixes, ["b", /✗ Choice b fails/], ["space", /^Summary/]]
 
-  if (isThorough)
-    it("continues after a reload at every step, also when it is repeated", async () => {
-      const page = await open()
-      const reloaded = async (...clicks: readonly Click[]) => {
-        for (const [key, shown] of clicks) {
-          await click(page, [key, shown])
-          await page.reload()
-          expect(await untilPanel(page, shown)).toMatch(shown)
-        }
-      }
-      await reloaded(...toChallenge)
-      await page.tap(nodeOf("n1"))
-      await click(page, ["space", /✔ You have reached/])
-      await page.reload()
-      await untilPanel(page, /Your best has 1 fault.*Keep my solution/s)
-      await reloaded(
-        ["enter", /Choose a fix/],
-        ["b", /✗ Choice b fails/],
-        ["space", /1 of 3 right.*--answers a --faults/s],
-      )
-      await click(page, ["a", /Introduction/])
-      await reloaded(...toAnswer)
-    })
-
-  it("keeps the first attempt when it is repeated", async () => {
+  it("continues after a reload at every step, also when it is repeated", async () => {
     const page = await open()
-    await click(page, ...toSummary, ["a", /Introduction/], ["space", /How many/], ["b", /1: the run.*Continue/s])
+    const reloaded = async (...clicks: readonly Click[]) => {
+      for (const [key, shown] of clicks) {
+        await click(page, [key, shown])
+        await page.reload()
+        expect(await untilPanel(page, shown)).toMatch(shown)
+      }
+    }
+    await reloaded(...toChallenge)
+    await page.tap(nodeOf("n1"))
+    await click(page, ["space", /✔ You have reached/])
+    await page.reload()
+    await untilPanel(page, /Your best has 1 fault.*Keep my solution/s)
+    await reloaded(
+      ["enter", /Choose a fix/],
+      ["b", /✗ Choice b fails/],
+      ["space", /1 of 3 right.*--answers a --faults/s],
+    )
+    await click(page, ["a", /Introduction/])
+    await reloaded(...toAnswer)
+  })
+
+  it("shows the result and the command on the first screen of a phone, and keeps that first attempt in a repeat", async () => {
+    const page = await open()
+    await page.resize(...windows[1])
+    await click(page, ...toSummary)
+    expect(await untilPanel(page, /Your result/)).toMatch(
+      /0 of 3 right\s+✗ Question You predicted “none”\. The answer is “3 or 4”\.\s+✗ Challenge .*\s+✗ Fix .* fails\./,
+    )
+    const atEndOfCommand = `(({ x, bottom }) => document.elementFromPoint(x + 12, bottom - 4)?.closest("code")?.textContent)(
+      ${byId("text")}.querySelector("code").getBoundingClientRect())`
+    expect(await page.evaluate(atEndOfCommand)).toBe("npx snowglobe lesson async-replication --answers a --repair b")
+    expect(await accessibilityViolations(page)).toEqual([])
+
+    await click(page, ["a", /Introduction/], ["space", /How many/], ["b", /1: the run.*Continue/s])
     await click(
       page,
       ["space", /paused at 2 s/],
@@ -99,40 +97,98 @@ describe.skipIf(chromium === undefined)("the page of a lesson", () => {
   const stage = (name: string) => `document.querySelector('[data-stage="${name}"]')`
   const saved = (page: Page) => page.evaluate(`Object.values(localStorage).map((each) => JSON.parse(each))[0]`)
 
-  it("takes no answer from a double tap, or from a tap on an option alone", async () => {
-    const page = await open()
-    const hitsAfter = (
-      key: string,
-    ) => `(${buttonOf(key)}.click(), [...document.querySelectorAll("#lesson [data-key]")].filter((each) => {
+  /** Clicks the button of a key, and counts the buttons that a second tap could then hit. */
+  const hitsAfter = (page: Page, key: string) =>
+    page.evaluate(`(${buttonOf(key)}.click(), [...document.querySelectorAll("#lesson [data-key]")].filter((each) => {
       const { x, y } = each.getBoundingClientRect()
       return document.elementFromPoint(x + 20, y + 20)?.closest("button") === each
-    }).length)`
-    expect(await page.evaluate(hitsAfter("space"))).toBe(0)
-    await page.tap(buttonOf("b"))
-    expect(await saved(page)).not.toHaveProperty("progress.answers")
-    await click(page, ["a", /In this run, the answer/], ["space", /paused at 2 s/])
-    expect(await page.evaluate(hitsAfter("enter"))).toBe(0)
+    }).length)`)
+
+  // Most of the cost of a page is its start, so these tests are the steps of one session.
+  describe("for one student", { shuffle: false }, () => {
+    let page: Page
+    beforeAll(async () => {
+      page = await browser.openForSuite(file, true)
+      await untilPanel(page, /Introduction/)
+      return page.close
+    })
+    afterEach(() => expect(page.problems()).toEqual([]))
+
+    it("takes no answer from a double tap, or from a tap on an option alone", async () => {
+      expect(await hitsAfter(page, "space")).toBe(0)
+      await page.tap(buttonOf("b"))
+      expect(await saved(page)).not.toHaveProperty("progress.answers")
+      await click(page, ["a", /In this run, the answer/])
+    })
+
+    it("has a command for the run in which a wrong answer is right", async () => {
+      const digestOf = `${byId("replay")}.dataset.digest`
+      await page.until(`${digestOf} !== undefined`)
+      const before = await page.evaluate(digestOf)
+      await click(page, ["y", /This is another run/])
+      await page.until(`${digestOf} !== "${before}"`)
+      const command = String(await page.evaluate(`${byId("replay")}.textContent`))
+      expect(command).toMatch(/^npx snowglobe replay sg1\./)
+      const { out } = await runCliInline(...command.split(" ").slice(2), "--json")
+      expect(JSON.parse(out).digest).toBe(await page.evaluate(digestOf))
+    })
+
+    it("takes a fault back on a second click at the same time, and on Undo", async () => {
+      await click(page, ["space", /paused at 2 s/])
+      for (const button of [nodeOf("n2"), byId("undo")]) {
+        await page.tap(nodeOf("n2"))
+        await untilPanel(page, /used 1 fault/)
+        await page.tap(button)
+        expect(await untilPanel(page, /^(?!.*used 1 fault)/s)).toContain("paused at 2 s")
+      }
+    })
+
+    it("refuses a fault after the end of a challenge", async () => {
+      await page.tap(byId("faults"))
+      for (const key of [..."isolate:n1@100s", "Enter"]) await page.type(key)
+      expect(await page.evaluate(`${byId("wrong")}.textContent`)).toMatch(/^The run of this challenge ends at [\d.]+ s/)
+    })
+
+    it("takes no fix from a double tap", async () => {
+      expect(await hitsAfter(page, "enter")).toBe(0)
+      await untilPanel(page, /Choose a fix/)
+    })
+
+    it("shows the current step, and a finished one again without a way to change it", async () => {
+      const current = `document.querySelector('[aria-current="step"]').dataset.stage`
+      expect(await page.evaluate(`[${byId("about")}.innerText, ${current}, ${stage("Summary")}.disabled]`)).toEqual([
+        "Lesson 4",
+        "Fix it",
+        true,
+      ])
+      await page.tap(stage("Predict"))
+      await untilPanel(page, /How many.*You predicted “none”/s)
+      await page.type("b")
+      await click(page, ["space", /Choose a fix/])
+      expect(await saved(page)).toMatchObject({ progress: { answers: "a", next: "repair it" } })
+    })
+
+    it("has a button for each fix after a wrong one", async () => {
+      await click(page, ["b", /✗ Choice b fails/])
+      expect(await page.evaluate(`${buttonOf("a")}?.innerText`)).toContain("wait for a quorum")
+      await click(page, ["a", /✔ Choice a passes/])
+      expect(await accessibilityViolations(page)).toEqual([])
+      // The clicked fix does not take the key for itself.
+      await page.type(" ")
+      await untilPanel(page, /^Summary/)
+    })
   })
 
-  it("shows the current step, and a finished one again without a way to change it", async () => {
+  it("names the attempt that a reload has ended, and keeps the summary, its download and the score during a repeat", async () => {
     const page = await open()
-    await click(page, ...toFixes)
-    const current = `document.querySelector('[aria-current="step"]').dataset.stage`
-    expect(await page.evaluate(`[${byId("about")}.innerText, ${current}, ${stage("Summary")}.disabled]`)).toEqual([
-      "Lesson 4",
-      "Fix it",
-      true,
-    ])
-    await page.tap(stage("Predict"))
-    await untilPanel(page, /How many.*You predicted “none”/s)
-    await page.type("b")
-    await click(page, ["space", /Choose a fix/])
-    expect(await saved(page)).toMatchObject({ progress: { answers: "a", next: "repair it" } })
-  })
+    await click(page, ...toChallenge)
+    await page.tap(nodeOf("n2"))
+    await untilPanel(page, /used 1 fault/)
+    await page.reload()
+    expect(await untilPanel(page, /paused at 2 s/)).toMatch(/Your unfinished attempt was \w+:n2@2s/)
+    await click(page, ["enter", /^(?!.*unfinished).*Choose a fix/s])
 
-  it("keeps the summary, its download and the score during a repeat", async () => {
-    const page = await open()
-    await click(page, ...toFixes, ["a", /✔ Choice a passes/], ["space", /1 of 3 right/], ["a", /Introduction/])
+    await click(page, ["a", /✔ Choice a passes/], ["space", /1 of 3 right/], ["a", /Introduction/])
     await click(page, ["space", /How many/])
     await page.tap(stage("Summary"))
     expect(await untilPanel(page, /1 of 3 right/)).toContain("Download your answers")
@@ -145,7 +201,6 @@ describe.skipIf(chromium === undefined)("the page of a lesson", () => {
     const progress = { next: "break it", isOver: false, seconds: 1, asked: textHashesOf(puzzle).asked }
     const prelude = `localStorage.setItem("${key}", '${JSON.stringify({ progress, status: "" })}')`
     const page = await browser.open(await saveLesson(folder, new LessonRunner(scenarios), puzzle), true, prelude)
-    onTestFinished(page.close)
     await click(page, ["d", /1 choice/], ["a", /2 choices/], ["c", /3 choices/], ["out a", /2 choices/])
     await page.type("Enter")
     expect(await untilPanel(page, /Your choice\s+1\s+the writer updates db.*2\s+the reader reads db/s)).toContain(
@@ -163,27 +218,6 @@ describe.skipIf(chromium === undefined)("the page of a lesson", () => {
       ["?", /This solution has/],
       ["out d", /This solution has used 3 choices/],
     )
-  })
-
-  it("takes a fault back on a second click at the same time, and on Undo", async () => {
-    const page = await open()
-    await click(page, ...toChallenge)
-    for (const button of [nodeOf("n2"), byId("undo")]) {
-      await page.tap(nodeOf("n2"))
-      await untilPanel(page, /used 1 fault/)
-      await page.tap(button)
-      expect(await untilPanel(page, /^(?!.*used 1 fault)/s)).toContain("paused at 2 s")
-    }
-  })
-
-  it("names the attempt that a reload has ended", async () => {
-    const page = await open()
-    await click(page, ...toChallenge)
-    await page.tap(nodeOf("n2"))
-    await untilPanel(page, /used 1 fault/)
-    await page.reload()
-    expect(await untilPanel(page, /paused at 2 s/)).toMatch(/Your unfinished attempt was \w+:n2@2s/)
-    await click(page, ["enter", /^(?!.*unfinished).*Choose a fix/s])
   })
 
   it("keeps its progress apart from another course's lesson of the same name, and offers it to a copy in another folder", async () => {
@@ -206,30 +240,6 @@ describe.skipIf(chromium === undefined)("the page of a lesson", () => {
     expect(await visit(moved)).toContain("Introduction")
     await page.tap(buttonOf("m"))
     await untilPanel(page, /Challenge/)
-  })
-
-  it("has a button for each fix after a wrong one", async () => {
-    const page = await open()
-    await click(page, ...toFixes, ["b", /✗ Choice b fails/])
-    expect(await page.evaluate(`${buttonOf("a")}?.innerText`)).toContain("wait for a quorum")
-    await click(page, ["a", /✔ Choice a passes/])
-    expect(await accessibilityViolations(page)).toEqual([])
-    // The clicked fix does not take the key for itself.
-    await page.type(" ")
-    await untilPanel(page, /^Summary/)
-  })
-
-  it("shows the result and the command on the first screen of a phone", async () => {
-    const page = await open()
-    await page.resize(...windows[1])
-    await click(page, ...toSummary)
-    expect(await untilPanel(page, /Your result/)).toMatch(
-      /0 of 3 right\s+✗ Question You predicted “none”\. The answer is “3 or 4”\.\s+✗ Challenge .*\s+✗ Fix .* fails\./,
-    )
-    const atEndOfCommand = `(({ x, bottom }) => document.elementFromPoint(x + 12, bottom - 4)?.closest("code")?.textContent)(
-      ${byId("text")}.querySelector("code").getBoundingClientRect())`
-    expect(await page.evaluate(atEndOfCommand)).toBe("npx snowglobe lesson async-replication --answers a --repair b")
-    expect(await accessibilityViolations(page)).toEqual([])
   })
 
   it("is finished by keyboard alone, and space does what the panel says", async () => {
@@ -256,28 +266,6 @@ describe.skipIf(chromium === undefined)("the page of a lesson", () => {
     }
     await page.type("Enter")
     await page.until(`document.title === "next"`)
-  })
-
-  it("refuses a fault after the end of a challenge", async () => {
-    const page = await open()
-    await click(page, ...toChallenge)
-    await page.tap(byId("faults"))
-    for (const key of [..."isolate:n1@100s", "Enter"]) await page.type(key)
-    expect(await page.evaluate(`${byId("wrong")}.textContent`)).toMatch(/^The run of this challenge ends at [\d.]+ s/)
-  })
-
-  it("has a command for the run in which a wrong answer is right", async () => {
-    const page = await open()
-    await click(page, ...toAnswer)
-    const digestOf = `${byId("replay")}.dataset.digest`
-    await page.until(`${digestOf} !== undefined`)
-    const before = await page.evaluate(digestOf)
-    await click(page, ["y", /This is another run/])
-    await page.until(`${digestOf} !== "${before}"`)
-    const command = String(await page.evaluate(`${byId("replay")}.textContent`))
-    expect(command).toMatch(/^npx snowglobe replay sg1\./)
-    const { out } = await runCliInline(...command.split(" ").slice(2), "--json")
-    expect(JSON.parse(out).digest).toBe(await page.evaluate(digestOf))
   })
 
   it.each([

@@ -2,7 +2,7 @@
  * Finishes every lesson on a phone, by touch alone. The student answers wrongly, follows the hints, chooses a wrong fix first, and
  * reloads the page once. Each step must fit four sizes of window. Motion is reduced, so a run jumps from stop to stop.
  */
-import { describe, expect, it, onTestFinished } from "vitest"
+import { describe, expect, it } from "vitest"
 import { indexOfLetter, isPuzzle, LessonRunner, lessons, letterOf } from "#lessons"
 import { scenarios } from "#systems"
 import { hinted } from "../lessons/hints.ts"
@@ -83,7 +83,6 @@ describe.skipIf(chromium === undefined)("on a phone", () => {
     const { questions, challenge, repairs } = lesson
     const runner = new LessonRunner(scenarios)
     const page = await browser.open(await saveLesson(folder, runner, lesson), true)
-    onTestFinished(page.close)
     await untilPanel(page, /Introduction/)
     await expectFit(page)
     /** The lessons take turns in where they are reloaded. */

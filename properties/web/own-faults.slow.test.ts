@@ -1,26 +1,22 @@
 /** A page with the reader's own faults behaves as the terminal UI does, by mouse, by touch and by keyboard. */
-import { join } from "node:path"
-import { describe, expect, it, onTestFinished } from "vitest"
+import { describe, expect, it } from "vitest"
 import { runCliInline } from "../cli/run-cli.ts"
 import { storedCounterexamples } from "../search/confirmed-fix.fixtures.ts"
 import { chromium, type Page } from "./browser.ts"
 import { accessibilityViolations, byId, nodeOf, untilShows } from "./page-checks.ts"
 import { sharedBrowser } from "./suite.ts"
+import { lostWrite } from "./tokens.fixtures.ts"
 
 describe.skipIf(chromium === undefined)("a page", () => {
-  const { folder, browser } = sharedBrowser()
+  const { browser, savedBy } = sharedBrowser()
 
   /** Waits until the page has simulated its run, and has played it to the next stop. */
   const settle = async (page: Page) => {
     await page.evaluate("(async () => { for (let n = 0; n < 3; n++) await new Promise(requestAnimationFrame) })()")
     await page.until(`${byId("replay")}?.dataset.digest !== undefined && !/Pause/.test(${byId("play")}.textContent)`)
   }
-  let pages = 0
   const open = async (size: readonly [number, number], ...args: readonly string[]) => {
-    const file = join(folder, `${++pages}.html`)
-    await runCliInline(...args, "--save", file)
-    const page = await browser.open(file, true)
-    onTestFinished(page.close)
+    const page = await browser.open(await savedBy(...args), true)
     await page.resize(...size)
     await settle(page)
     return page
@@ -66,23 +62,21 @@ describe.skipIf(chromium === undefined)("a page", () => {
     expect(await faultsOf(page)).toMatch(new RegExp(`^${kind}:${node}@\\w+\\+\\w+$`))
   })
 
-  it("announces the faults of its script, and has an example of a fault that works", async () => {
+  it("announces the faults of its script, passes with the reader's crash, and has an example of a fault that works", async () => {
     const page = await open(laptop, "run", "cluster")
     expect(await textOf(page, "caption")).toMatch(/This run has a fault already: .*us-east at 1.08 s/)
+
+    await change(page, nodeOf("us-east"))
+    await untilShows(page, "headline", /✔ \d+ invariants hold.*The run did not check /s)
+    await change(page, byId("undo"))
+
     const example = String(await page.evaluate(`${byId("faults")}.placeholder`))
     await page.evaluate(`${byId("faults")}.value = ${JSON.stringify(example)}`)
     await change(page, `${byId("written")}.querySelector("button")`)
     expect(await faultsOf(page)).toContain(example)
   })
 
-  it("passes a run with the reader's crash, and names the invariant that it did not check", async () => {
-    const page = await open(laptop, "run", "cluster")
-    await change(page, nodeOf("us-east"))
-    await untilShows(page, "headline", /✔ \d+ invariants hold.*The run did not check /s)
-  })
-
-  const openLostWrite = () =>
-    open(laptop, "shake", "replication/storm", "--design", "ack=local", "--seed", "1", "--jobs", "1")
+  const openLostWrite = () => open(laptop, "replay", lostWrite)
 
   it("gives the time of a violation that the board has left behind", async () => {
     const page = await openLostWrite()
@@ -112,15 +106,39 @@ describe.skipIf(chromium === undefined)("a page", () => {
     expect(await textOf(page, "cluster")).toContain("1 of 3 regions is no majority")
   })
 
-  it("plays the recovery from a crash, to the time of its verdict", async () => {
+  it("plays the recovery from a crash to its verdict, and refuses a fault in that phase or of a node that is down", async () => {
     const page = await open(laptop, "run", "cluster")
     await change(page, nodeOf("us-west"))
+
+    // The page ends at the time of the command's verdict, and says what held and what was not checked.
     const { out } = await runCliInline(...(await textOf(page, "replay")).split(" ").slice(2))
     const [, millis] = /after (\d+) ms/.exec(out) ?? expect.fail(out)
     expect(await textOf(page, "time")).toBe(`${(Number(millis) / 1000).toFixed(3)} s`)
+    const [, held, unchecked] = /(\d+ invariants hold)\n.*never checked: ([\w-]+)/.exec(out) ?? expect.fail(out)
+    const headline = await page.evaluate(`${byId("headline")}.innerText`)
+    expect(headline).toMatch(new RegExp(`${held}[^]*did not check ${unchecked}`))
     const board = await textOf(page, "still")
     expect(board).not.toContain("DOWN")
     expect(board.match(/s\d◆/g)?.toSorted()).toEqual(["s1◆", "s2◆", "s3◆"])
+
+    // It refuses a fault by click and by key, and stays where it is.
+    const state = async () => [await faultsOf(page), await textOf(page, "time")]
+    const before = await state()
+    for (const inject of [() => page.tap(nodeOf("g3")), () => page.type("x")]) {
+      await inject()
+      await settle(page)
+      expect(await textOf(page, "caption")).toBe(
+        "The recovery phase has no faults. Move the slider back to before 7.500 s.",
+      )
+      expect(await state()).toEqual(before)
+    }
+
+    // It does not crash a node that is down with its region.
+    await goToMiddle(page)
+    await page.tap(nodeOf("g2"))
+    await settle(page)
+    expect(await textOf(page, "caption")).toContain("The gateway in us-west is down because of another fault.")
+    expect(await faultsOf(page)).toMatch(/^power:us-west@\w+$/)
   })
 
   it("undoes one change at a time, and pauses at its time", async () => {
@@ -139,31 +157,6 @@ describe.skipIf(chromium === undefined)("a page", () => {
     expect(page.problems()).toEqual([])
   })
 
-  it("refuses a fault in the recovery phase, by click and by key, and stays where it is", async () => {
-    const page = await open(laptop, "run", "cluster")
-    await change(page, nodeOf("us-west"))
-    const state = async () => [await faultsOf(page), await textOf(page, "time")]
-    const before = await state()
-    for (const inject of [() => page.tap(nodeOf("g3")), () => page.type("x")]) {
-      await inject()
-      await settle(page)
-      expect(await textOf(page, "caption")).toBe(
-        "The recovery phase has no faults. Move the slider back to before 7.500 s.",
-      )
-      expect(await state()).toEqual(before)
-    }
-  })
-
-  it("does not crash a node that is down with its region", async () => {
-    const page = await open(laptop, "run", "cluster")
-    await change(page, nodeOf("us-west"))
-    await goToMiddle(page)
-    await page.tap(nodeOf("g2"))
-    await settle(page)
-    expect(await textOf(page, "caption")).toContain("The gateway in us-west is down because of another fault.")
-    expect(await faultsOf(page)).toMatch(/^power:us-west@\w+$/)
-  })
-
   it("has the board's names in the verdict of a counterexample, also after a change of its design", async () => {
     const { token, input, fix } =
       storedCounterexamples.find((each) => each.system === "cluster" && each.invariant === "orders-count-once") ??
@@ -180,7 +173,7 @@ describe.skipIf(chromium === undefined)("a page", () => {
   })
 
   it("keeps the name of a write after a change of the design", async () => {
-    const page = await open(laptop, "shake", "replication/storm", "--design", "ack=local", "--jobs", "1")
+    const page = await openLostWrite()
     for (const value of ["quorum", "memory", "local"]) {
       await page.tap(byId("open-designs"))
       await change(page, `document.querySelector('[data-choice="ack"][data-value="${value}"]')`)

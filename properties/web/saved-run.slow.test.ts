@@ -1,33 +1,48 @@
 /** A page contains only what its note says, and shows the saved run or warns that it does not. */
 import { existsSync, readFileSync, rmSync } from "node:fs"
-import { join } from "node:path"
+import { join, resolve } from "node:path"
 import { gunzipSync } from "node:zlib"
-import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest"
+import { beforeEach, describe, expect, it } from "vitest"
 import { simulate } from "#search/testing"
 import { tokenOfRun } from "#simulator/run"
 import { scenarioNamed } from "#systems"
+import { runCliInline } from "../cli/run-cli.ts"
 import { runIn } from "../cli/work-queue/service.fixtures.ts"
 import { awkwardFolder, writeFiles } from "../support/folders.ts"
-import { type Browser, chromium, openBrowser, type Page } from "./browser.ts"
+import { chromium, type Page } from "./browser.ts"
 import { byId, press, untilShows } from "./page-checks.ts"
+import { sharedBrowser } from "./suite.ts"
 
-const folder = awkwardFolder("pages")
-afterAll(() => rmSync(folder, { recursive: true }))
-const file = join(folder, "run.html")
+const file = "run.html"
 const secret = "MARKER-1234"
-writeFiles(folder, {
-  "package.json": "{}",
-  "index.js": 'module.exports = require("./config.json")',
-  "config.json": JSON.stringify({ greeting: secret, keys: ["user-1001"], needs: { jsonwebtoken: "^9.0.2" } }),
+
+// A process loads a file only once, so each test has a project of its own.
+beforeEach(() => {
+  const [before, folder] = [process.cwd(), awkwardFolder("pages")]
+  process.chdir(folder)
+  writeFiles(".", {
+    "package.json": "{}",
+    "index.js": 'module.exports = require("./config.json")',
+    "config.json": JSON.stringify({ greeting: secret, keys: ["user-1001"], needs: { jsonwebtoken: "^9.0.2" } }),
+  })
+  return () => {
+    process.chdir(before)
+    rmSync(folder, { recursive: true })
+  }
 })
 
-const save = (...args: readonly string[]) => {
-  rmSync(file, { force: true })
-  return runIn(folder, [...args, "--save", "run.html"])
+type Save = (...args: readonly string[]) => Promise<{ readonly code: number | null; readonly err: string }>
+
+const save: Save = async (...args) => {
+  const { code, err } = await runCliInline(...args, "--save", file)
+  return { code, err: err.join("\n") }
 }
 
+/** Like `save`, but with the built command. */
+const saveInNewProcess: Save = async (...args) => runIn(".", [...args, "--save", file])
+
 /** Saves the page of a system whose server records `value`, and whose invariant checks `rule`. */
-const saveSystem = ({ first = "", value = "1", rule = "true" }) => {
+const saveSystem = ({ first = "", value = "1", rule = "true" }, how = save) => {
   const system = `${first}
     import { Effect, Schema } from "effect"
     import { Rpc, RpcGroup } from "effect/rpc"
@@ -43,8 +58,8 @@ const saveSystem = ({ first = "", value = "1", rule = "true" }) => {
       client: client(Api, "server"),
       invariants: { good: always("It is good.", ({ on, check }) => on(facts(Seen), () => check(${rule}, "it is bad"))) },
     })`
-  writeFiles(folder, { "own.ts": system })
-  return save("run", "own/storm", "--load", "own.ts")
+  writeFiles(".", { "own.ts": system })
+  return how("run", "own/storm", "--load", "own.ts")
 }
 
 /** The token of a run that a test has made. No scenario has its name. */
@@ -64,29 +79,35 @@ const unpackedScript = (): string => {
 }
 
 describe("the code in a page", () => {
-  it("is only Snowglobe's, for a test's run of a built-in system", () => {
-    expect(save("replay", tokenOfTest("cluster")).err).toBe("")
+  it("is only Snowglobe's, for a test's run of a built-in system", async () => {
+    expect((await save("replay", tokenOfTest("cluster"))).err).toBe("")
     expect(unpackedScript().includes(secret)).toBe(false)
   })
 
-  it("includes the imports of a user's system, and the note says so", () => {
-    const { err } = saveSystem({ first: 'import config from "./index.js"', rule: "config.greeting !== undefined" })
+  it("includes the imports of a user's system, and the note says so", async () => {
+    const { err } = await saveSystem(
+      { first: 'import config from "./index.js"', rule: "config.greeting !== undefined" },
+      saveInNewProcess,
+    )
     expect(err).toMatch(/'run.html' contains your files 'config.json', 'index.js', 'own.ts'$/)
     expect(unpackedScript().includes(secret)).toBe(true)
   })
 
-  it("leaves out the exports that the run does not need, and the files that only they import", () => {
+  it("leaves out the exports that the run does not need, and the files that only they import", async () => {
     const first = `import data from "./config.json" with { type: "json" }
       export const unused = () => data.greeting
       export const other = defineSystem({ name: "other", description: String("${secret}"), nodes: { a: Effect.never }, invariants: {} })`
-    expect(saveSystem({ first }).err).toMatch(/'run.html' contains your file 'own.ts'$/)
+    expect((await saveSystem({ first })).err).toMatch(/'run.html' contains your file 'own.ts'$/)
     expect(unpackedScript().includes(secret)).toBe(false)
   })
 
-  it("never has the value of a secret variable", () => {
-    writeFiles(folder, { ".env": `API_KEY=${secret}` })
-    onTestFinished(() => rmSync(join(folder, ".env")))
-    const { err } = saveSystem({ first: 'import config from "./index.js"', rule: "config.greeting !== undefined" })
+  it("never has the value of a secret variable", async () => {
+    writeFiles(".", { ".env": `API_KEY=${secret}` })
+    // A process keeps the secrets that it has read.
+    const { err } = await saveSystem(
+      { first: 'import config from "./index.js"', rule: "config.greeting !== undefined" },
+      saveInNewProcess,
+    )
     expect(err).toContain("cannot write 'run.html': config.json has the secret $API_KEY")
     expect(existsSync(file)).toBe(false)
   })
@@ -96,10 +117,10 @@ describe("the code in a page", () => {
     ["nested.json", '{ "secrets": { "mail": ["made \\"up\\" é"] } }', "secrets.mail"],
     ["address.json", '{ "db": "postgres://app:made-up-4711@db/shop" }', "db"],
     ["settings.ts", 'export default { token: "fencing-token", apiKey: "made_up_Zq81LmN4vB7xK2pR9" }', "apiKey"],
-  ])("never has the secret field of %s", (name, text, field) => {
-    writeFiles(folder, { [name]: text })
+  ])("never has the secret field of %s", async (name, text, field) => {
+    writeFiles(".", { [name]: text })
     const first = `import config from "./${name}"${name.endsWith("json") ? ' with { type: "json" }' : ""}`
-    const { err } = saveSystem({ first, rule: "config !== undefined && Object.keys(config).length > 0" })
+    const { err } = await saveSystem({ first, rule: "config !== undefined && Object.keys(config).length > 0" })
     expect(err).toContain(`cannot write 'run.html': ${name} has a secret in '${field}'`)
     expect(existsSync(file)).toBe(false)
   })
@@ -109,26 +130,22 @@ describe("the code in a page", () => {
     ["node:assert", "used"],
     ["node:events", "{ EventEmitter as used }"],
     ["assert", "used"],
-  ])("cannot import %s, and the error names it", (module, names) => {
-    const { code, err } = saveSystem({ first: `import ${names} from "${module}"`, rule: "used !== undefined" })
+  ])("cannot import %s, and the error names it", async (module, names) => {
+    const { code, err } = await saveSystem({ first: `import ${names} from "${module}"`, rule: "used !== undefined" })
     expect({ code, isWritten: existsSync(file) }).toEqual({ code: 3, isWritten: false })
     expect(err).toContain(`cannot write 'run.html': own.ts:1 imports ${module}, which a browser lacks`)
   })
 })
 
 describe.skipIf(chromium === undefined)("the first run of a page", () => {
-  let browser: Browser
-  beforeAll(async () => {
-    browser = await openBrowser()
-  })
-  afterAll(() => browser[Symbol.asyncDispose]())
+  const { browser } = sharedBrowser()
 
   const digest = `${byId("replay")}?.dataset.digest`
   const warningOf = (page: Page) =>
     page.evaluate(`${byId("warning")}.checkVisibility() && ${byId("warning")}.innerText`)
   const open = (): Promise<Page> => {
     expect(existsSync(file)).toBe(true)
-    return browser.open(file, true)
+    return browser.open(resolve(file), true)
   }
   const finished = async (): Promise<Page> => {
     const page = await open()
@@ -137,13 +154,13 @@ describe.skipIf(chromium === undefined)("the first run of a page", () => {
   }
 
   it.each(["cluster", "cache"])("has no warning for a test's run of %s", async (name) => {
-    save("replay", tokenOfTest(name))
+    await save("replay", tokenOfTest(name))
     const page = await finished()
     expect([await warningOf(page), page.problems()]).toEqual([false, []])
   })
 
   it("has no warning after a search for one invariant, or after the reader adds a fault", async () => {
-    save(
+    await save(
       "shake",
       "replication",
       "--design",
@@ -170,12 +187,12 @@ describe.skipIf(chromium === undefined)("the first run of a page", () => {
     ],
     ["verdict", { rule: "!isNode" }, /run \(verdict holds, .* differs from the saved run \(violates good, /],
   ])("has a warning if the browser gets another %s", async (_, system, warning) => {
-    saveSystem(system)
+    await saveSystem(system)
     expect(await warningOf(await finished())).toMatch(warning)
   })
 
   it("has a warning if the system throws only in a browser", async () => {
-    saveSystem({ first: "Buffer.concat([])" })
+    await saveSystem({ first: "Buffer.concat([])" })
     const page = await open()
     await untilShows(page, "warning", /cannot simulate the run \(TypeError: .*concat/)
     expect(await warningOf(page)).toContain("Replay it in a terminal.")
@@ -185,14 +202,14 @@ describe.skipIf(chromium === undefined)("the first run of a page", () => {
 describe("the script of a page", () => {
   const created = join(import.meta.dirname, "../support/fixtures/created/flawed.ts")
 
-  it("is that of the module that has called a function, and not only that of the function", () => {
-    save("run", "gauge/storm", "--load", created)
+  it("is that of the module that has called a function, and not only that of the function", async () => {
+    await save("run", "gauge/storm", "--load", created)
     expect(unpackedScript()).toMatch(/[\w$]\(4711\)/)
   })
 
-  it("leaves out a loaded module that only exports the system again", () => {
-    writeFiles(folder, { "all.ts": `import "node:fs"\nexport { flawed } from ${JSON.stringify(created)}` })
-    save("run", "gauge/storm", "--load", "all.ts")
+  it("leaves out a loaded module that only exports the system again", async () => {
+    writeFiles(".", { "all.ts": `import "node:fs"\nexport { flawed } from ${JSON.stringify(created)}` })
+    await save("run", "gauge/storm", "--load", "all.ts")
     expect(unpackedScript()).toMatch(/[\w$]\(4711\)/)
   })
 })

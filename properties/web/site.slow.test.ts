@@ -7,9 +7,10 @@ import { lessons } from "#lessons"
 import { scenarios } from "#systems"
 import { teasers } from "../../src/web/course/teasers.ts"
 import { siteFiles } from "../tools/site/site.ts"
-import { type Browser, chromium, openBrowser, type Page } from "./browser.ts"
+import { chromium, type Page } from "./browser.ts"
 import { pressButton, untilPanel } from "./lesson-page.ts"
 import { accessibilityViolations, byId, press, untilLessonShows, untilShows, windows } from "./page-checks.ts"
+import { sharedBrowser } from "./suite.ts"
 
 const folder = mkdtempSync(join(tmpdir(), "snowglobe-site-"))
 afterAll(() => rmSync(folder, { recursive: true }))
@@ -72,11 +73,7 @@ describe("the home page", () => {
 })
 
 describe.skipIf(chromium === undefined)("the site in Chromium", () => {
-  let browser: Browser
-  beforeAll(async () => {
-    browser = await openBrowser()
-  })
-  afterAll(() => browser[Symbol.asyncDispose]())
+  const { browser } = sharedBrowser()
 
   const open = async (path: string): Promise<Page> => {
     const page = await browser.open(join(folder, path), true)

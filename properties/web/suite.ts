@@ -2,10 +2,23 @@
 import { mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
-import { afterAll, beforeAll } from "vitest"
+import { afterAll, beforeAll, onTestFinished } from "vitest"
+import { runCliInline } from "../cli/run-cli.ts"
 import { type Browser, openBrowser } from "./browser.ts"
 
-export const sharedBrowser = (): { readonly folder: string; readonly browser: Pick<Browser, "open"> } => {
+interface Suite {
+  readonly folder: string
+  readonly browser: {
+    /** Opens a page, which closes at the end of the test. An open page keeps drawing. */
+    readonly open: Browser["open"]
+    /** Opens a page for several tests. The caller closes it. */
+    readonly openForSuite: Browser["open"]
+  }
+  /** The page that a command line saves. Each command line runs once. */
+  readonly savedBy: (...args: readonly string[]) => Promise<string>
+}
+
+export const sharedBrowser = (): Suite => {
   const folder = mkdtempSync(join(tmpdir(), "snowglobe-pages-"))
   let browser: Browser
   beforeAll(async () => {
@@ -15,5 +28,21 @@ export const sharedBrowser = (): { readonly folder: string; readonly browser: Pi
     await browser[Symbol.asyncDispose]()
     rmSync(folder, { recursive: true })
   })
-  return { folder, browser: { open: (...given) => browser.open(...given) } }
+
+  const openForSuite: Browser["open"] = (...given) => browser.open(...given)
+  const open: Browser["open"] = async (...given) => {
+    const page = await openForSuite(...given)
+    onTestFinished(page.close)
+    return page
+  }
+
+  const files = new Map<string, string>()
+  const savedBy: Suite["savedBy"] = async (...args) => {
+    const line = args.join(" ")
+    const file = files.get(line) ?? join(folder, `${files.size}.html`)
+    if (!files.has(line)) await runCliInline(...args, "--save", file)
+    files.set(line, file)
+    return file
+  }
+  return { folder, browser: { open, openForSuite }, savedBy }
 }
