@@ -25,6 +25,7 @@ const runCommand = async (...args: readonly string[]) => {
 
 const runLesson = (...args: readonly string[]) => runCommand("lesson", ...args)
 
+const bin = fileURLToPath(new URL("../../src/bin/snowglobe", import.meta.url))
 const folder = mkdtempSync(join(tmpdir(), "snowglobe-lesson-"))
 afterAll(() => rmSync(folder, { recursive: true, force: true }))
 
@@ -142,8 +143,6 @@ describe("a custom lesson", () => {
 })
 
 describe("in the terminal UI", () => {
-  const bin = fileURLToPath(new URL("../../src/bin/snowglobe", import.meta.url))
-
   it("opens the home screen, starts the chosen lesson, and saves the progress", async () => {
     const open = () => openPty(["/bin/sh", "-c", `cd ${folder} && exec "$0" "$1" lesson`, process.execPath, bin])
     {
@@ -176,7 +175,6 @@ it.each([
 ])("if progress cannot be saved, the advice of %s gives a hand-in", async (_, env, start, answer, shown, quit) => {
   const cwd = mkdtempSync(join(folder, "unsaved-"))
   writeFileSync(join(cwd, ".snowglobe"), "")
-  const bin = fileURLToPath(new URL("../../src/bin/snowglobe", import.meta.url))
   const snowglobe = (args: string) => ["-c", `cd ${cwd} && exec "$0" "$1" ${args}`, process.execPath, bin]
   using terminal = openPty(["/bin/sh", ...snowglobe("lesson quorums")], { env })
   await terminal.until(start)
@@ -198,14 +196,10 @@ it("refuses answers for a file that would not have them", async () => {
 })
 
 describe("with a screen reader", () => {
-  const bin = fileURLToPath(new URL("../../src/cli/bin.ts", import.meta.url))
   const open = () =>
-    openPty(
-      ["/bin/sh", "-c", `cd ${folder} && exec "$0" --conditions=snowglobe-source "$1" lesson`, process.execPath, bin],
-      {
-        env: { INK_SCREEN_READER: "1" },
-      },
-    )
+    openPty(["/bin/sh", "-c", `cd ${folder} && exec "$0" "$1" lesson`, process.execPath, bin], {
+      env: { INK_SCREEN_READER: "1" },
+    })
 
   it("rejects invalid input, saves the progress, and resumes from it", async () => {
     {

@@ -26,11 +26,12 @@ export default defineCourse({ title: "Logs <b>& disks", lessons: ${lessons} })`,
   return ["--load", file]
 }
 
-const load = course("storage", '[lostWrite, "duplicate-delivery"]')
+// A page of a lesson with a search would report that search, which takes seconds.
+const load = course("storage", '[lostWrite, "cache-aside"]')
 
 it("numbers the lessons from 1, and has no others", async () => {
   const { out } = await runCli("lesson", ...load)
-  expect(out.match(/^ +\d+ \S+/gm)).toEqual(["  1 durability", "  2 duplicate-delivery"])
+  expect(out.match(/^ +\d+ \S+/gm)).toEqual(["  1 durability", "  2 cache-aside"])
   expect((await runCli("lesson", "1", "--answers", "b", ...load)).out).toMatch(/^LESSON 1 +Durability/)
   expect(await runCli("lesson", "3", ...load)).toMatchObject({ code: 3, err: [expect.stringContaining("from 1 to 2")] })
 })
@@ -51,10 +52,10 @@ it("saves linked pages with an index, and keeps an edited one", async () => {
   const site = join(folder, "new/public")
   const read = (path: string) => readFileSync(join(site, path), "utf8")
   expect(await runCli("lesson", ...load, "--save", site)).toMatchObject({ code: 0 })
-  expect(readdirSync(join(site, "lessons"))).toEqual(["duplicate-delivery.html", "durability.html"])
-  expect(read("index.html")).toMatch(/>Logs &lt;b&gt;&amp; disks.*1\. Durability.*2\. At-least-once/s)
-  expect(read("lessons/durability.html")).toContain('<a href="duplicate-delivery.html">Next lesson')
-  expect(read("lessons/duplicate-delivery.html")).not.toContain("Next lesson")
+  expect(readdirSync(join(site, "lessons"))).toEqual(["cache-aside.html", "durability.html"])
+  expect(read("index.html")).toMatch(/>Logs &lt;b&gt;&amp; disks.*1\. Durability.*2\. Cache invalidation/s)
+  expect(read("lessons/durability.html")).toContain('<a href="cache-aside.html">Next lesson')
+  expect(read("lessons/cache-aside.html")).not.toContain("Next lesson")
 
   writeFileSync(join(site, "index.html"), "mine")
   rmSync(join(site, "lessons"), { recursive: true })

@@ -70,7 +70,7 @@ it("the command of a search finds the violation in the run that the text names",
   const lines = [...formatSearch(new LessonRunner(scenarios), lesson, [], "b")].flat()
   const [, failing] = /Run (\d+) fails/.exec(lines.join(" ")) ?? expect.unreachable()
   const [command = []] = commandsIn(lines)
-  const { code, out } = await runCliInline(...command, "--jobs", "1")
+  const { code, out } = await runCliInline(...command, "--jobs", "1", "--shrink", "0")
   expect([code, withoutBreaks(out)]).toEqual([1, expect.stringContaining(`FOUND in run ${failing},`)])
 })
 

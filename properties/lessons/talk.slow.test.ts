@@ -2,18 +2,20 @@
 
 import * as Result from "effect/Result"
 import { describe, expect, it } from "vitest"
-import { LessonRunner, lessons } from "#lessons"
+import { lessons } from "#lessons"
 import { folderOf, scenarios } from "#systems"
 import { parseTalk } from "../../src/cli/talk/talk-file.ts"
 import { tenMinutes } from "../../src/cli/talk/ten-minutes.ts"
 import { Presenter, rehearseTalk } from "../../src/ui/lesson/talk-controller.ts"
-import { isThorough } from "../support/thorough/scale.ts"
 import { talkFrameOf } from "../tools/headless.ts"
+import { LazyRunner } from "./lazy-runner.ts"
+
+const runner = new LazyRunner(scenarios)
 
 const parse = (text: string) => Result.getOrThrow(parseTalk(text, lessons, scenarios))
 
 const present = (...lines: readonly string[]): Presenter =>
-  new Presenter({ slides: parse(lines.join("\n")), scenarios, runner: new LessonRunner(scenarios), begins: () => {} })
+  new Presenter({ slides: parse(lines.join("\n")), scenarios, runner, begins: () => {} })
 
 const screenOf = (presenter: Presenter, columns = 80, rows = 24): string =>
   talkFrameOf(presenter, columns, rows).toString()
@@ -121,23 +123,22 @@ it("a talk names a later question by its number", () => {
   )
 })
 
-if (isThorough)
-  it("space alone plays the cluster to its card, and the search to a shrunk counterexample", () => {
-    const lines = parse(tenMinutes).flatMap(({ _tag, line }) => (_tag === "run" || _tag === "search" ? line : []))
-    const screens = screensOf(present(...lines), 2000)
-    expect(screens.join()).toMatch(
-      /1 GeoDNS.*us-east [^\n]*╭ gateway.*DOWN.*Why .*Grey failure.*Shrinking reduced the input.*confirmed-orders-survive/s,
-    )
-    expect(screens.find((screen) => screen.includes("1 lost"))).toMatch(/^.*✗ confirmed-orders-survive/)
-    // A strip counts its failures, even if there are 0. A chart labels them only once it has some.
-    const failing = screens.filter((screen) => /^.*✔/.test(screen) && /(?<!\b0) failed/.test(screen))
-    expect(failing).not.toEqual([])
-    for (const screen of failing) expect(screen).toMatch(/^.*calls may fail/)
-  })
+it("space alone plays the cluster to its card, and the search to a shrunk counterexample", () => {
+  const lines = parse(tenMinutes).flatMap(({ _tag, line }) => (_tag === "run" || _tag === "search" ? line : []))
+  const screens = screensOf(present(...lines), 2000)
+  expect(screens.join()).toMatch(
+    /1 GeoDNS.*us-east [^\n]*╭ gateway.*DOWN.*Why .*Grey failure.*Shrinking reduced the input.*confirmed-orders-survive/s,
+  )
+  expect(screens.find((screen) => screen.includes("1 lost"))).toMatch(/^.*✗ confirmed-orders-survive/)
+  // A strip counts its failures, even if there are 0. A chart labels them only once it has some.
+  const failing = screens.filter((screen) => /^.*✔/.test(screen) && /(?<!\b0) failed/.test(screen))
+  expect(failing).not.toEqual([])
+  for (const screen of failing) expect(screen).toMatch(/^.*calls may fail/)
+})
 
 it("a rehearsal gives no time to a slide that is paused from its first frame", () => {
   const slides = parse("async-replication predict\nduplicate-delivery summary\nasync-replication watch")
-  const options = { slides, scenarios, runner: new LessonRunner(scenarios), begins: () => {} }
+  const options = { slides, scenarios, runner, begins: () => {} }
   const [predict, summary, watch] = Array.from(rehearseTalk(options), ({ millis }) => millis)
   expect([predict, summary]).toEqual([0, 0])
   expect(watch).toBeGreaterThan(3000)

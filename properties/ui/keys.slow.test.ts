@@ -16,18 +16,16 @@ import { toLesson, toRun, toSystem, User } from "./user.ts"
 const inRun = () => new User(toRun("replication/lost-write"))
 const inTalk = () => new User({ _tag: "talk" })
 const inRunOfTalk = () => inTalk().does("space space")
-/** A property reopens its screen for each case. In CI, its talk therefore shows replication, whose runs open much sooner than the cluster's. */
+/** In CI, most tests have a talk that shows replication, whose runs open much sooner than the cluster's. */
 const lightTalk = tenMinutes
   .replace("run cluster/region-lost", "run replication/failover")
   .replace("run cluster/lost-order", "run replication/lost-write")
 const slides = Result.getOrThrow(parseTalk(isThorough ? tenMinutes : lightTalk, lessons, scenarios))
+const lastSlides = slides.slice(-2)
 const inRunOfLightTalk = () =>
   new User({ _tag: "talk" }, { talk: () => ({ slides, begins: () => {} }) }).does("space space")
-const atEndOfTalk = () => {
-  const user = inTalk()
-  while (user.navigator.top?._tag === "talk" && user.navigator.top.model.isUnfinished) user.does("n")
-  return user
-}
+const atEndOfTalk = () =>
+  new User({ _tag: "talk" }, { talk: () => ({ slides: lastSlides, begins: () => {} }) }).does("n")
 const inLesson = (name: string, next: LessonStep) =>
   new User(toLesson(name), { notesOf: () => ({ ...noProgress, next }) })
 
@@ -37,8 +35,9 @@ describe("each key in the key bar changes the screen", () => {
   const names: Readonly<Record<string, string>> = { esc: "escape", "←": "left", "1-5": "3", any: "j" }
 
   /** The keys at the start of each entry, such as `a b c answer`. Quitting would end the walk. */
-  const offeredBy = ({ keyBar }: User): readonly string[] =>
-    keyBar
+  const offeredBy = (screen: string): readonly string[] =>
+    screen
+      .slice(screen.lastIndexOf("\n"))
       .trim()
       .split(/ {2,}| · /)
       .flatMap((entry) => /^(?:(?:\S|space|enter|esc|tab|1-5|any) )+/.exec(entry)?.[0].trim().split(" ") ?? [])
@@ -67,7 +66,7 @@ describe("each key in the key bar changes the screen", () => {
         let script = ""
         for (const { detour, choice } of steps) {
           const before = user.does(detour).screen
-          const offered = offeredBy(user)
+          const offered = offeredBy(before)
           const key = offered[choice % offered.length] ?? expect.fail(before)
           script += ` ${detour}`
           // The searches of this user never finish a run, so they have nothing to skip.
@@ -138,7 +137,7 @@ describe("no key discards an action of the user without a word", () => {
     ),
   )
 
-  it("in the talk", () => expect(inRunOfTalk().does("down x 0.5s r").screen).toMatch(/without your \d+ action/))
+  it("in the talk", () => expect(inRunOfLightTalk().does("down x 0.5s r").screen).toMatch(/without your \d+ action/))
 })
 
 it("space continues from a card that the user has opened after the last step", () => {
@@ -299,7 +298,7 @@ describe("the talk", () => {
   })
 
   it("lists none of a run's keys that it uses itself", () => {
-    expect(inRunOfTalk().does("?").screen).not.toMatch(/one event back|search|next scenario/)
+    expect(inRunOfLightTalk().does("?").screen).not.toMatch(/one event back|search|next scenario/)
   })
 
   const timeOf = ({ screen }: User) => Number(/[‖▸] ([\d.]+) s/.exec(screen)?.[1] ?? expect.fail(screen))
@@ -314,15 +313,14 @@ describe("the talk", () => {
   })
 
   it.each(["n", "pagedown"])("leaves a run with the speaker's fault on %s", (key) => {
-    expect(inRunOfTalk().does(`down x 2s ${key}`).screen).toContain("An invariant is a rule")
+    expect(inRunOfLightTalk().does(`down x 2s ${key}`).screen).toContain("An invariant is a rule")
   })
 
-  if (isThorough)
-    it("shows its end after the last slide, and returns from there", () => {
-      const user = atEndOfTalk()
-      const last = user.screen
-      expect(user.does("space").keyBar).toContain("space back to the last slide")
-      expect(user.does("space").screen).toBe(last)
-      expect(user.does("space q").navigator.hasQuit).toBe(true)
-    })
+  it("shows its end after the last slide, and returns from there", () => {
+    const user = atEndOfTalk()
+    const last = user.screen
+    expect(user.does("space").keyBar).toContain("space back to the last slide")
+    expect(user.does("space").screen).toBe(last)
+    expect(user.does("space q").navigator.hasQuit).toBe(true)
+  })
 })

@@ -56,13 +56,13 @@ describe("the home screen", () => {
   const sections = open("lessons", everything).home.scene().groups.flat()
 
   const expectOpen = (navigator: Navigator, destination: Destination): void => {
-    const top = navigator.scene()
+    const [top, screen] = [navigator.scene(), textOf(navigator)]
     expect(top._tag).toBe(destination._tag)
     if (destination._tag === "run") expect(runOf(navigator).session.scenario.name).toBe(destination.scenario.name)
-    if (destination._tag === "lesson") expect(textOf(navigator)).toContain(destination.lesson.title)
+    if (destination._tag === "lesson") expect(screen).toContain(destination.lesson.title)
     if (destination._tag === "search") expect(top.scene).toHaveProperty("search", destination.search)
     // A search returns to the list of designs.
-    expect(keyBarOf(navigator)).toContain(destination._tag === "search" ? "esc back" : "esc home")
+    expect(screen.split("\n").at(-1)).toContain(destination._tag === "search" ? "esc back" : "esc home")
   }
 
   const visitAll = (navigator: Navigator, rows: readonly HomeRow[]): void => {
@@ -231,9 +231,18 @@ describe("the end", () => {
     expect(textOf(press(navigator, "escape"))).toMatch(/Press Esc for all systems and lessons.*esc home/s)
   })
 
-  it("of the first minute points to the home screen", () => {
+  it("of the first minute is a search that finds a lost order without the user's fault, and points to the home screen", () => {
     const navigator = open(toRun("cluster/first-minute"), { search: searchAtOnce })
-    settle(runOf(press(navigator, "space", "s", "end", "end", "enter")))
+    for (const key of ["space", "x", "enter"]) settle(runOf(press(navigator, key)))
+    expect(textOf(press(navigator, "s"))).toContain("SEARCHING  cluster/first-minute")
+    expect(textOf(press(navigator, "enter"))).toContain("✗ confirmed-orders-survive")
+    const found = textOf(press(navigator, "enter"))
+    expect(found).toContain("COUNTEREXAMPLE")
+    expect(found.match(/^│ [a-z-]+ .*region outage/gm), "a region has one lane").toHaveLength(1)
+    settle(runOf(press(navigator, "enter")))
+    expect(textOf(navigator)).toMatch(/1 order confirmed = .*1 lost.*✗.*is lost/s)
+    expect(textOf(navigator)).toContain("Press Enter to replay the same fault")
+
     settle(runOf(press(navigator, "enter")))
     expect(textOf(navigator)).toMatch(/Press Esc for all systems and lessons.*esc home/s)
     expect(textOf(press(navigator, "escape"))).toMatch(/▸s Start here.*Invariants.*Shrinking/s)

@@ -2,17 +2,38 @@
  * Tests in a real pseudo-terminal: every exit restores the terminal and leaves errors readable, an idle UI writes nothing, and the
  * colour environment variables are respected.
  */
+import { mkdtempSync, rmSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
 import { fileURLToPath } from "node:url"
-import { describe, expect, it } from "vitest"
+import { build } from "rolldown"
+import { afterAll, beforeAll, describe, expect, it } from "vitest"
 import { openPty, type Pty, type PtyOptions } from "../../tools/pty.ts"
 
-const fixture = fileURLToPath(new URL("fixture.ts", import.meta.url))
-/** Node cannot load the JSX of the sources by itself. */
-const hooks = `--import=${new URL("../../../src/setup/source-hooks.js", import.meta.url)}`
+const folder = mkdtempSync(join(tmpdir(), "snowglobe-pty-"))
+afterAll(() => rmSync(folder, { recursive: true }))
+
+const fixture = join(folder, "fixture.mjs")
+
+// Each test starts the fixture, and a bundle loads several times faster than the sources.
+beforeAll(async () => {
+  await build({
+    input: fileURLToPath(new URL("fixture.ts", import.meta.url)),
+    platform: "node",
+    external: ["react-devtools-core"],
+    logLevel: "silent",
+    resolve: {
+      conditionNames: ["snowglobe-source", "import", "node"],
+      // The fixture has a screen of its own, so it needs no system and no lesson.
+      alias: { "#ui$": join(import.meta.dirname, "../../../src/ui/app.tsx") },
+    },
+    output: { dir: folder, entryFileNames: "[name].mjs", chunkFileNames: "[name].mjs" },
+  })
+})
 
 /** Starts the fixture in a new pseudo-terminal, and waits for its first frame. */
 const openFixture = async (args: readonly string[] = [], options: PtyOptions = {}): Promise<Pty> => {
-  const pty = openPty([process.execPath, hooks, fixture, ...args], { columns: 100, rows: 30, ...options })
+  const pty = openPty([process.execPath, fixture, ...args], { columns: 100, rows: 30, ...options })
   await pty.until("frame ")
   return pty
 }
@@ -49,7 +70,7 @@ describe("the terminal is restored", () => {
   it.concurrent.each(["ctrl+z", "SIGTSTP"])("while %s suspends the job, and the UI reopens on fg", async (how) => {
     using pty = openPty(["bash", "--norc", "--noprofile", "-i"], { columns: 100, rows: 30, env: { PS1: "shell> " } })
     await pty.until("shell>")
-    pty.press(`sh -c 'echo pid $$.; exec "${process.execPath}" "${hooks}" "${fixture}"'\r`)
+    pty.press(`sh -c 'echo pid $$.; exec "${process.execPath}" "${fixture}"'\r`)
     await pty.until("frame ")
     if (how === "SIGTSTP") process.kill(Number(/pid (\d+)\./.exec(pty.output())?.[1]), how)
     else pty.press("\u001a")
