@@ -1,6 +1,7 @@
 /** The plain format of `pg_dump` and `pg_dumpall`, which is a script for `psql` and not only SQL. */
 import { epochMillis } from "#simulator/world"
 import { nextToken } from "./lexer.ts"
+import { generatedUuids } from "./uuids.ts"
 
 /** SQL that the server accepts as one request, and the data of each `COPY … FROM stdin` in it. */
 interface Script {
@@ -38,9 +39,6 @@ export const scriptOf = (given: string): Script => {
   }
   return { sql: sql + text.slice(from), copies, isDump }
 }
-
-/** Matches the UUIDs of the versions that come from a clock or from random numbers. */
-export const generatedUuids = /\b[\da-f]{8}-[\da-f]{4}-[147][\da-f]{3}-[89ab][\da-f]{3}-[\da-f]{12}\b/g
 
 /** Matches a date with a time, or else the seconds, milliseconds or microseconds since 1970. */
 const times = /\b\d{4}-\d\d-\d\d([ T])\d\d:\d\d:\d\d(\.\d+)?|\b(\d{10})((?:\d{3})*)(?:\.\d+)?\b/g
