@@ -2,11 +2,11 @@
 import { stripVTControlCharacters } from "node:util"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { checkRange, inputOfBatch, shake, shrink } from "#search"
+import { checkRange, inputOfBatch, shrink } from "#search"
 import { formatReport, type Report, reportOf } from "#search/report"
 import { Kind } from "#simulator/kernel"
 import type { Design, System } from "#simulator/kit"
-import { faultLimitsOf, type RunResult, run, type Scenario, scenarioOf, withFaultLimits } from "#simulator/run"
+import { type RunResult, run, scenarioOf } from "#simulator/run"
 import { election } from "../../../demos/guide/tutorial/election.ts"
 import { cacheAside } from "../../../demos/protocols/cache-aside.ts"
 import { chat } from "../../../demos/protocols/chat.ts"
@@ -15,17 +15,15 @@ import { quorum } from "../../../demos/protocols/quorum.ts"
 import { tickets } from "../../../demos/protocols/tickets.ts"
 import { twoPhaseCommit } from "../../../demos/protocols/two-phase-commit.ts"
 import { oneNode } from "../../../demos/register.ts"
-import { isThorough, runs, seed } from "../../support/thorough/scale.ts"
+import { runs, seed } from "../../support/thorough/scale.ts"
 import { craq } from "./craq-system.ts"
 import { findingOf } from "./findings.ts"
 import { effectiveWidth, maxLinesOf, onOnePage } from "./line-width.ts"
+import { shrunkRun } from "./shrunk-runs.ts"
 
 type Row = Report["diagram"]["rows"][number]
 
 const reportOn = (result: RunResult): Report => reportOf(findingOf(result), { alone: true })
-
-const counterexampleOf = (system: System | Scenario, seed: number, design: Design = {}): RunResult =>
-  shake(scenarioOf(system), { seed, design, numRuns: 1000 }).violation?.result ?? expect.fail("The system holds.")
 
 /** The lines of a diagram that start with a time. */
 const timedLines = (lines: readonly string[]): readonly string[] =>
@@ -34,11 +32,9 @@ const timedLines = (lines: readonly string[]): readonly string[] =>
     .filter((line) => /^ {0,7}[\d.]+ /.test(stripVTControlCharacters(line)))
 
 describe("the report on a chain in which an old ack marks the object clean", () => {
-  // The test needs a short run, and not every violation shrinks to one. These seeds give such runs under these faults.
-  const scenario = withFaultLimits(scenarioOf(craq), faultLimitsOf({ exclude: ["twice"] }, craq.name))
-
-  it.each([1, 2, 3, 4, 5])("has each ack that reaches the head, and both racing writes (seed %i)", (seed) => {
-    const result = counterexampleOf(scenario, seed)
+  // The test needs a short run, and not every violation shrinks to one. These seeds give such runs without old duplicates.
+  it.each([1, 2, 3, 4, 5] as const)("has each ack that reaches the head, and both racing writes (seed %i)", (seed) => {
+    const { result } = shrunkRun(`craq --exclude twice --seed ${seed}`, [scenarioOf(craq)])
     const report = reportOn(result)
     const text = formatReport(report).join("\n")
     const acks = result.trace.filter(
@@ -99,43 +95,42 @@ const expectAllIn = (rows: readonly Row[], events: readonly Row[]): void => {
   }
 }
 
-if (isThorough)
-  it("a report says that it omits events, or else has those of its page and all related ones", async () => {
-    const lengths = new Set<string>()
-    const property = fc.property(fc.constantFrom(...flawed.keys()), fc.nat(), fc.nat(150), (name, seed, effort) => {
-      const result = partlyShrunk(name, seed, effort)
-      fc.pre(result !== undefined)
-      const report = reportOn(result)
-      const lines = formatReport(report)
-      expect(lines.length).toBeLessThanOrEqual(maxLinesOf(report))
-      expect(effectiveWidth(lines)).toBeLessThanOrEqual(80)
-      if (lines.some((line) => line.includes(" omitted"))) {
-        lengths.add("long")
-        expect(lines).toEqual(formatReport(onOnePage(report)))
-        return
-      }
+it("a report says that it omits events, or else has those of its page and all related ones", async () => {
+  const lengths = new Set<string>()
+  const property = fc.property(fc.constantFrom(...flawed.keys()), fc.nat(), fc.nat(150), (name, seed, effort) => {
+    const result = partlyShrunk(name, seed, effort)
+    fc.pre(result !== undefined)
+    const report = reportOn(result)
+    const lines = formatReport(report)
+    expect(lines.length).toBeLessThanOrEqual(maxLinesOf(report))
+    expect(effectiveWidth(lines)).toBeLessThanOrEqual(80)
+    if (lines.some((line) => line.includes(" omitted"))) {
+      lengths.add("long")
+      expect(lines).toEqual(formatReport(onOnePage(report)))
+      return
+    }
 
-      const { rows: page, allRows, completeRows = expect.fail("The run is not drawn completely.") } = report.diagram
-      if (lines.length > 60) lengths.add("longer than a page")
-      expect(timedLines(lines)).toHaveLength(completeRows.length)
-      expect(completeRows.map(({ entry }) => entry)).toEqual(
-        expect.arrayContaining(page.filter(isEvent).map(({ entry }) => entry)),
-      )
-      const total = (rows: readonly Row[]) => rows.filter(isEvent).reduce((sum, row) => sum + countOf(row), 0)
-      expect(total(completeRows)).toBeGreaterThanOrEqual(total(page))
-      expectAllIn(completeRows, allRows)
-    })
-    const examples: [string, number, number][] = [
-      ["craq", 5, 500],
-      ["chat", 1, 300],
-      ["chat", 1, 0],
-    ]
-    await fc.assert(property, { seed, numRuns: examples.length + runs(15), examples, endOnFailure: true })
-    expect(lengths).toEqual(new Set(["long", "longer than a page"]))
+    const { rows: page, allRows, completeRows = expect.fail("The run is not drawn completely.") } = report.diagram
+    if (lines.length > 60) lengths.add("longer than a page")
+    expect(timedLines(lines)).toHaveLength(completeRows.length)
+    expect(completeRows.map(({ entry }) => entry)).toEqual(
+      expect.arrayContaining(page.filter(isEvent).map(({ entry }) => entry)),
+    )
+    const total = (rows: readonly Row[]) => rows.filter(isEvent).reduce((sum, row) => sum + countOf(row), 0)
+    expect(total(completeRows)).toBeGreaterThanOrEqual(total(page))
+    expectAllIn(completeRows, allRows)
   })
+  const examples: [string, number, number][] = [
+    ["craq", 5, 500],
+    ["chat", 1, 300],
+    ["chat", 1, 0],
+  ]
+  await fc.assert(property, { seed, numRuns: examples.length + runs(15), examples, endOnFailure: true })
+  expect(lengths).toEqual(new Set(["long", "longer than a page"]))
+})
 
 describe("a complete diagram", () => {
-  const result = counterexampleOf(chat, 1, { order: "time" })
+  const { result } = shrunkRun("chat order=time", [scenarioOf(chat)])
   const report = reportOn(result)
 
   it("dims exactly the rows that its page lacks, and has the same text without colour", () => {

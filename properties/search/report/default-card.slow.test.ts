@@ -2,17 +2,16 @@
 import { describe, expect, it } from "vitest"
 import { type BatchOptions, shrinkFound } from "#search"
 import { cardOf } from "#search/report"
-import { parseDesign } from "#simulator/kit"
 import { type Card, type CardSide, describeFault, type RunResult, run, type Scenario, toSeconds } from "#simulator/run"
 import { scenarioNamed } from "#systems"
 import { rowsOf } from "#ui/diagrams"
 import { describeFlaw } from "../../../src/search/report/analysis/slice.ts"
-import type { ColourLevel } from "../../../src/ui/terminal/ansi.ts"
 import { findingWithin } from "../../support/known-violation.ts"
-import { isThorough, sample } from "../../support/thorough/scale.ts"
+import { sample } from "../../support/thorough/scale.ts"
 import { faults } from "../../systems/play.ts"
 import { failingScripts, findingOfScript, isPattern } from "../../tools/report-cases.ts"
 import { cardFrameOf } from "../../ui/diagrams/card-frame.ts"
+import { type SearchName, shrunkRun } from "./shrunk-runs.ts"
 
 const cardOfRun = (result: RunResult, invariant: string): Card =>
   cardOf(result, { invariant, isDefault: true }) ?? expect.fail("There is no card.")
@@ -30,14 +29,9 @@ const counterexampleOf = (scenario: Scenario, batch: BatchOptions, knownRun = 0)
   return finding?._tag === "violation" ? shrinkFound(scenario, batch, finding) : expect.fail("No run fails.")
 }
 
-/** The runs that have a design's first violation under seed 1, where many pass before it. */
-const knownRuns: Readonly<Record<string, number>> = { "read=wall-clock-lease": 64, "settle=auto": 4 }
-
-/** The card of the shrunk counterexample that a search of random runs finds. */
-const found = (system: string, design: string) => {
-  const scenario = scenarioNamed(`${system}/storm`)
-  const { input, invariant } = counterexampleOf(scenario, { seed: 1, design: parseDesign(design) }, knownRuns[design])
-  const result = run(scenario, input)
+/** A stored counterexample with its card. */
+const found = (name: SearchName) => {
+  const { result, invariant } = shrunkRun(name)
   return { result, invariant, card: cardOfRun(result, invariant) }
 }
 
@@ -106,19 +100,19 @@ describe("the card of a shrunk counterexample", () => {
   })
 
   it("has the deadline of its own run, and the fault that began long before it", () => {
-    const { result, invariant, card } = found("cluster", "settle=auto")
+    const { result, invariant, card } = found("cluster settle=auto")
     expect(result.trace.length).toBeGreaterThan(20_000)
     expectTrueCard(result, invariant, card)
     expect(stepsOf(card).map(({ text }) => text)).toContain("p3 crashes.")
   })
 
   it.each([
-    ["replication", "read=wall-clock-lease", "read=lease"],
-    ["ring", "fanout=memory-cursor", "fanout=push"],
-    ["geodns", "address=static-anycast", "address=anycast"],
-    ["replication", "ack=local", "ack=quorum"],
-  ])("of %s %s names the nearest fix, %s", (system, design, fix) => {
-    expect(found(system, design).card.fix?.setting).toBe(fix)
+    ["replication read=wall-clock-lease", "read=lease"],
+    ["ring fanout=memory-cursor", "fanout=push"],
+    ["geodns address=static-anycast", "address=anycast"],
+    ["replication ack=local", "ack=quorum"],
+  ] as const)("of %s names the nearest fix, %s", (name, fix) => {
+    expect(found(name).card.fix?.setting).toBe(fix)
   })
 
   it("puts a row that counts repeats at the first of them, on both sides", () => {
@@ -134,7 +128,7 @@ describe("the card of a shrunk counterexample", () => {
   })
 
   it("says what an unavailable call has waited for", () => {
-    const { card } = found("replication", "ack=all")
+    const { card } = found("replication ack=all")
     expect(stepsOf(card).map(({ text }) => text)).toContainEqual(expect.stringMatching(/gets no ack from n\d/))
   })
 
@@ -143,30 +137,28 @@ describe("the card of a shrunk counterexample", () => {
     expect(describeFlaw(call)).toBe("follows ack=local here")
   })
 
-  if (isThorough)
-    it("shows the run with the fix, also if that no longer exercises the invariant", () => {
-      const { card } = found("ring", "gather=silent")
-      expect(card.fix).toMatchObject({
-        setting: "gather=deadline",
-        heading: "The same input violates nothing",
-        tone: "plain",
-      })
-      expect(diagramOf(card.fix).rows.at(-1)?.label).toBe("the violation is gone, with nothing left to check")
+  it("shows the run with the fix, also if that no longer exercises the invariant", () => {
+    const { card } = found("ring gather=silent")
+    expect(card.fix).toMatchObject({
+      setting: "gather=deadline",
+      heading: "The same input violates nothing",
+      tone: "plain",
     })
+    expect(diagramOf(card.fix).rows.at(-1)?.label).toBe("the violation is gone, with nothing left to check")
+  })
 
   it("shows the run with the fix until the second delivery, which the fix handles", () => {
-    const { card } = found("queue", "dedupe=none")
+    const { card } = found("queue dedupe=none")
     const again = stepsOf(card).at(-2)?.at ?? expect.fail()
     expect(diagramOf(card.fix).rows.at(-1)?.at).toBeGreaterThanOrEqual(again)
   })
 
-  if (isThorough)
-    it("does not mark a flawed call that causes only a violation of its own, at another node", () => {
-      const { card } = found("cluster", "dedupe=memory")
-      const [blamed] = /p\d/.exec(stepsOf(card).at(-1)?.text ?? "") ?? expect.fail()
-      const { rows, actors } = diagramOf(card.problem)
-      for (const { label, from = -1 } of rows) if (label.startsWith("⚑")) expect(actors[from]?.name).toBe(blamed)
-    })
+  it("does not mark a flawed call that causes only a violation of its own, at another node", () => {
+    const { card } = found("cluster dedupe=memory")
+    const [blamed] = /p\d/.exec(stepsOf(card).at(-1)?.text ?? "") ?? expect.fail()
+    const { rows, actors } = diagramOf(card.problem)
+    for (const { label, from = -1 } of rows) if (label.startsWith("⚑")) expect(actors[from]?.name).toBe(blamed)
+  })
 })
 
 describe("the words of a card", () => {
@@ -174,21 +166,25 @@ describe("the words of a card", () => {
   const lastStepOf = (card: Card) => stepsOf(card).at(-1)?.text
 
   it("do not call an order lost that a resharding has yet to copy", () => {
-    const { card } = found("cluster", "reshard=flip-first")
+    const { card } = found("cluster reshard=flip-first")
     expect(lastStepOf(card)).toMatch(
       /to the shard (s\d), whose primary \1[a-c] has no copy, so a read would miss #1\.$/,
     )
   })
 
-  it.each(["gaps=timeout", "poison=skip"])("do not say that a view applies the event that %s omits", (design) => {
-    const { card } = found("projection", design)
-    const [, position] = /passes position (\d+) with no change/.exec(labelsOf(card.problem).join("\n")) ?? expect.fail()
-    const texts = [...labelsOf(card.problem), ...stepsOf(card).map(({ text }) => text)]
-    expect(texts.filter((text) => text.includes(`applies event ${position}`))).toEqual([])
-  })
+  it.each(["gaps=timeout", "poison=skip"] as const)(
+    "do not say that a view applies the event that %s omits",
+    (design) => {
+      const { card } = found(`projection ${design}`)
+      const [, position] =
+        /passes position (\d+) with no change/.exec(labelsOf(card.problem).join("\n")) ?? expect.fail()
+      const texts = [...labelsOf(card.problem), ...stepsOf(card).map(({ text }) => text)]
+      expect(texts.filter((text) => text.includes(`applies event ${position}`))).toEqual([])
+    },
+  )
 
   it("count the requests for a page and their responses over the same users", () => {
-    const labels = labelsOf(found("geodns", "locate=resolver").card.fix)
+    const labels = labelsOf(found("geodns locate=resolver").card.fix)
     const timesOf = (start: string) => labels.find((label) => label.startsWith(start))?.match(/\d+ times/)?.[0]
     expect(timesOf("request a page")).toBe(timesOf("a page from") ?? expect.fail())
   })
@@ -204,9 +200,8 @@ it.each([
 })
 
 describe("the emphasis of a card", () => {
-  /** The style in which a text begins on a large screen. */
-  const styleOf = (card: Card, text: string, level: ColourLevel) => {
-    const { canvas } = cardFrameOf(card, 160, 60, level)
+  /** The style in which a text begins. */
+  const styleOf = ({ canvas }: ReturnType<typeof cardFrameOf>, text: string) => {
     const lines = `${canvas}`.split("\n")
     const y = lines.findIndex((line) => line.includes(text))
     const x = lines[y]?.indexOf(text) ?? expect.fail(`The card lacks “${text}”.`)
@@ -214,14 +209,15 @@ describe("the emphasis of a card", () => {
   }
 
   it("is on its steps, and not on other events, with any number of colours", () => {
-    const { card } = found("replication", "ack=local")
+    const { card } = found("replication ack=local")
     const { rows, actors } = diagramOf(card.problem)
     const events = rows.filter(({ from, to, tone }) => from !== undefined && to === undefined && tone === "plain")
     const { steps = [], others = [] } = Object.groupBy(events, ({ step }) => (step === undefined ? "others" : "steps"))
     expect(Math.min(steps.length, others.length)).toBeGreaterThan(0)
     for (const level of ["truecolor", "16", "none"] as const) {
+      const frame = cardFrameOf(card, 160, 60, level)
       const stylesOf = (some: typeof rows) =>
-        some.map(({ from = -1, label }) => styleOf(card, `${actors[from]?.name}: ${label}`, level))
+        some.map(({ from = -1, label }) => styleOf(frame, `${actors[from]?.name}: ${label}`))
       for (const each of stylesOf(others)) expect(stylesOf(steps), level).not.toContain(each)
     }
   })

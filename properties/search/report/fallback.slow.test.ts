@@ -6,6 +6,7 @@ import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 
 import { holds } from "#search/testing"
 import { run } from "#simulator/run"
 import { RunBoard } from "#ui/board"
+import { oneNode } from "../../../demos/register.ts"
 import { styledRun } from "../../../src/cli/output/report.ts"
 import { RunSteps } from "../../../src/search/report/analysis/steps.ts"
 import { Sections } from "../../../src/search/report/text/sections.ts"
@@ -26,7 +27,18 @@ describe.each([
   afterEach(() => void vi.restoreAllMocks())
 
   it("shake prints the verdict and a command that gives the verdict again", async () => {
-    const found = await runCliInline("shake", scenario.name, "--design", "ack=local", "--seed", "1", "--jobs", "1")
+    const found = await runCliInline(
+      "shake",
+      "register",
+      "--load",
+      "demos/register.ts",
+      "--design",
+      "write=in-memory",
+      "--seed",
+      "1",
+      "--jobs",
+      "1",
+    )
     const command = found.out.split("\n").filter((line) => line.startsWith("replay "))
     const replayed = await runCliInline(...command.flatMap((line) => line.replace(/.*snowglobe /, "").split(" ")))
     for (const output of [found, replayed])
@@ -34,7 +46,7 @@ describe.each([
   })
 
   it("holds fails with the verdict and the token", async () => {
-    await expect(holds(scenario, { seed: 1, design: { ack: "local" } })).rejects.toThrow(verdict)
+    await expect(holds(oneNode, { seed: 1, design: { write: "in-memory" } })).rejects.toThrow(verdict)
   })
 })
 

@@ -1,6 +1,7 @@
 /** The reports of recorded counterexamples have the rows and the words that explain them. */
 import { expect, it } from "vitest"
 import { runCliInline } from "../../cli/run-cli.ts"
+import { tokens } from "./shrunk-runs.ts"
 
 it.for([
   {
@@ -63,7 +64,7 @@ it.for([
 })
 
 it("a report shows the request that a running region has lost in its outage", async () => {
-  const { out } = await runCliInline("shake", "cluster/storm", "--design", "health=none", "--jobs", "1")
+  const { out } = await runCliInline("replay", tokens["cluster health=none"])
   expect(out).toContain("receiver down")
   expect(out).not.toContain("during a disk write")
 })
