@@ -1,7 +1,7 @@
 /** The stored counterexamples of the built-in systems, each with its fix: the default value of every choice that it sets. */
 import * as Result from "effect/Result"
 import { expect } from "vitest"
-import { asReplay, openToken, run, type Scenario, tokenOfRun } from "#simulator/run"
+import { asReplay, openToken, type RunResult, run, type Scenario, tokenOfRun } from "#simulator/run"
 import { scenarios, systems } from "#systems"
 
 const tokensOf = ({ designs, pairs = [] }: (typeof systems)[number]) =>
@@ -21,8 +21,16 @@ export type Stored = ReturnType<typeof withFix>
 
 export const storedCounterexamples = systems.flatMap(tokensOf).map(withFix)
 
-export const fixedRunOf = ({ scenario, input, invariant, fix }: Stored) =>
-  asReplay(run(scenario, { ...input, design: fix }, { keep: "nothing" }), invariant)
+const fixedRuns = new WeakMap<Stored, RunResult>()
+
+/** The run of a counterexample with its fix. Several tests read it, so it is made once. */
+export const fixedRunOf = (stored: Stored): RunResult => {
+  const { scenario, input, invariant, fix } = stored
+  const options = { keep: "nothing", digest: false, metrics: false } as const
+  const result = fixedRuns.get(stored) ?? asReplay(run(scenario, { ...input, design: fix }, options), invariant)
+  fixedRuns.set(stored, result)
+  return result
+}
 
 /** The first stored counterexample of a system, or else the script of a flawed design. */
 const oneOf = (name: string): Stored => {

@@ -1,10 +1,12 @@
 /** The replay of a counterexample with its fix has one verdict, in the command, in `holds` and in the terminal UI. */
+
 import { mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { afterAll, afterEach, describe, expect, it, vi } from "vitest"
 import { holds } from "#search/testing"
-import { conclusionOf, formatConclusion } from "#simulator/run"
+import { conclusionOf, formatConclusion, run, validateInput, withTimeForCalls } from "#simulator/run"
+import { endOf } from "#simulator/world"
 import { scenarioNamed } from "#systems"
 import { formatSessionSummary } from "../../src/cli/output/session-summary.ts"
 import { runCliInline, runCliInlineJson } from "../cli/run-cli.ts"
@@ -32,6 +34,23 @@ describe("the stored counterexamples", () => {
       expect(headline).toBe(wasChecked ? `✔ ${each.invariant} holds` : `○ ${each.invariant} had nothing to check`)
       const hasNoSuccess = result.calls.started > 0 && result.calls.succeeded === 0
       expect(details.join(" ").includes("No call succeeded")).toBe(hasNoSuccess)
+    }
+  })
+
+  it("get more time for their calls, but not for their faults, and no fix fails for that", () => {
+    const longer = storedCounterexamples.flatMap((stored) => {
+      const short = fixedRunOf(stored)
+      const input = withTimeForCalls(short)
+      return input === undefined ? [] : { ...stored, short: short.input, input }
+    })
+    expect(longer.length).toBeGreaterThan(0)
+    for (const { scenario, short, input, token } of longer) {
+      expect(validateInput(scenario, input), token).toBeUndefined()
+      expect(input.faults.map((fault) => endOf(fault, input.calmAt))).toEqual(
+        short.faults.map((fault) => Math.min(endOf(fault, short.calmAt), short.calmAt)),
+      )
+      const { verdict, calls } = run(scenario, input, { keep: "nothing", digest: false, metrics: false })
+      expect([verdict === "violated", calls.started], token).toEqual([false, input.operations.length])
     }
   })
 })

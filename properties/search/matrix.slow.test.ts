@@ -1,8 +1,9 @@
 /** The slow counterpart of matrix.test.ts. */
+
 import { fileURLToPath } from "node:url"
 import { describe, expect, it } from "vitest"
 import { checkMatrixRow, type MatrixCell, type MatrixRow } from "#search"
-import { type Scenario, scenarioOf } from "#simulator/run"
+import { defineScenario, type Scenario, scenarioOf } from "#simulator/run"
 import { oneNode } from "../../demos/register.ts"
 import { runCliInlineJson, runCliJson } from "../cli/run-cli.ts"
 
@@ -16,7 +17,9 @@ describe("the matrix", () => {
     const boast: MatrixRow = { design: { write: "in-memory" }, declared: { linearizable: "holds" } }
     expect(cellsOf(boast)).toMatchObject([{ observed: "violated", agrees: false }])
     const shy: MatrixRow = { design: {}, declared: { linearizable: "violated" } }
-    expect(cellsOf(shy, 20)).toMatchObject([{ observed: "holds", runs: 1000, agrees: false }])
+    // The matrix makes 1,000 runs before it gives up, so these are short.
+    const short = defineScenario({ system: oneNode, storm: { operations: 4, faults: 0 } })
+    expect(cellsOf(shy, 20, short)).toMatchObject([{ observed: "holds", runs: 1000, agrees: false }])
   })
 
   it("gives the same result with any number of processes", async () => {

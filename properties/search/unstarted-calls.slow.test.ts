@@ -5,11 +5,9 @@ import { join } from "node:path"
 import { breaks, holds, scenarioOf, shake } from "snowglobe"
 import { afterAll, afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest"
 import { saveToCorpus } from "#search"
-import { run, tokenOfRun, validateInput, withTimeForCalls } from "#simulator/run"
-import { endOf } from "#simulator/world"
+import { run, tokenOfRun, withTimeForCalls } from "#simulator/run"
 import { runCliInline } from "../cli/run-cli.ts"
 import { User } from "../ui/user.ts"
-import { fixedRunOf, storedCounterexamples } from "./confirmed-fix.fixtures.ts"
 import { numbers } from "./unstarted-calls.fixtures.ts"
 
 const scenario = scenarioOf(numbers)
@@ -118,21 +116,4 @@ describe("the input of the longer run", () => {
     expect(longerOf({ faults: [crash] })?.faults).toEqual([{ ...crash, for: 1 }])
     expect(longerOf({ faults: [crash], core: [] })?.faults).toEqual([crash])
   })
-})
-
-it("gives the calls of a stored counterexample more time, but not its faults, and no fix fails for that", () => {
-  const longer = storedCounterexamples.flatMap((stored) => {
-    const short = fixedRunOf(stored)
-    const input = withTimeForCalls(short)
-    return input === undefined ? [] : { ...stored, short: short.input, input }
-  })
-  expect(longer.length).toBeGreaterThan(0)
-  for (const { scenario, short, input, token } of longer) {
-    expect(validateInput(scenario, input), token).toBeUndefined()
-    expect(input.faults.map((fault) => endOf(fault, input.calmAt))).toEqual(
-      short.faults.map((fault) => Math.min(endOf(fault, short.calmAt), short.calmAt)),
-    )
-    const { verdict, calls } = run(scenario, input, { keep: "nothing" })
-    expect([verdict === "violated", calls.started], token).toEqual([false, input.operations.length])
-  }
 })

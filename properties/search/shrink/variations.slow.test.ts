@@ -7,8 +7,8 @@ import { expect, it } from "vitest"
 import { faultLimitsOf, type Input, normaliseInput, run, type Scenario, withFaultLimits } from "#simulator/run"
 import { linesOf } from "../../../src/search/shrink/order.ts"
 import { budgetOf, shrinkForSameReason } from "../../../src/search/shrink/shrink.ts"
-import { runCliJson } from "../../cli/run-cli.ts"
-import { isThorough, runs, seed } from "../../support/thorough/scale.ts"
+import { runCliInlineJson, runCliJson } from "../../cli/run-cli.ts"
+import { runs, seed } from "../../support/thorough/scale.ts"
 
 const Calls = RpcGroup.make(Rpc.make("ping"))
 
@@ -99,17 +99,16 @@ it.each(heavyKinds)("replace 3 pauses by one %s, unless the user has excluded it
   expect(kindsWithout([heavy])).toEqual(["pause", "pause", "pause"])
 })
 
-if (isThorough)
-  it("leave 2 faults of the 5 that a late grant seems to need, with any number of processes", async () => {
-    const shakeWith = async (jobs: string) => {
-      const load = ["--load", "properties/support/fixtures/mutex.ts", "--design", "bug=any-grant"]
-      const { json } = await runCliJson("shake", "mutex/storm", ...load, "--seed", "1", "--jobs", jobs)
-      const { faults, operationNames, found, replay } = json.report
-      return { faults, operationNames, steps: found.steps, replay }
-    }
-    const alone = await shakeWith("1")
-    expect(alone.faults.length).toBeLessThanOrEqual(2)
-    // One of these calls is an added one, and has a number like the others.
-    expect(Object.values(alone.operationNames).sort()).toEqual(["#1", "#2", "#3"])
-    expect(await shakeWith("2")).toEqual(alone)
-  })
+it("leave 2 faults of the 5 that a late grant seems to need, with any number of processes", async () => {
+  const shakeWith = async (runJson: typeof runCliJson, jobs: string) => {
+    const load = ["--load", "properties/support/fixtures/mutex.ts", "--design", "bug=any-grant"]
+    const { json } = await runJson("shake", "mutex/storm", ...load, "--seed", "1", "--jobs", jobs)
+    const { faults, operationNames, found, replay } = json.report
+    return { faults, operationNames, steps: found.steps, replay }
+  }
+  const alone = await shakeWith(runCliInlineJson, "1")
+  expect(alone.faults.length).toBeLessThanOrEqual(2)
+  // One of these calls is an added one, and has a number like the others.
+  expect(Object.values(alone.operationNames).sort()).toEqual(["#1", "#2", "#3"])
+  expect(await shakeWith(runCliJson, "2")).toEqual(alone)
+})

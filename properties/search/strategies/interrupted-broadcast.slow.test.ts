@@ -89,8 +89,9 @@ const broadcast = ({ relays = false, next, faults = reliableChannels }: Variant)
 }
 
 const interruptionsIn = ({ faults }: Input) => faults.filter(({ mode }) => mode === "unsent").length
-const inputsOf = (scenario: Scenario) =>
-  Array.from({ length: 100 }, (_, nth) => inputOfBatch(scenario, { seed: 1 }, nth))
+const firstRuns = Array.from({ length: 100 }, (_, nth) => nth)
+const interruptionsAt = (scenario: Scenario) => (nth: number) =>
+  interruptionsIn(inputOfBatch(scenario, { seed: 1 }, nth))
 
 describe("best-effort broadcast", () => {
   const scenario = broadcast({})
@@ -130,7 +131,7 @@ it.each<[string, Variant]>([
   ["a sender that responds later", { next: "respond later" }],
 ])("a search with such crashes passes %s", (_, variant) => {
   const scenario = broadcast(variant)
-  expect(inputsOf(scenario).some(interruptionsIn)).toBe(true)
+  expect(firstRuns.some(interruptionsAt(scenario))).toBe(true)
   expect(shake(scenario, { seed: 1, numRuns: 200 })).toMatchObject({ verdict: "holds" })
 })
 
@@ -141,11 +142,12 @@ it("a search takes back no message that an invariant has seen being sent", () =>
 it("the invariant available does not prevent such a crash", () => {
   const { system } = broadcast({})
   const checked = withInvariants(system, { available: Invariant.available("Calls succeed.", Work) })
-  expect(inputsOf(scenarioOf(checked)).some(interruptionsIn)).toBe(true)
+  expect(firstRuns.some(interruptionsAt(scenarioOf(checked)))).toBe(true)
 })
 
 it("a run has at most one such crash, and none if messages may be lost or nodes may not crash", () => {
-  const most = (faults: FaultOptions) => Math.max(...inputsOf(broadcast({ relays: true, faults })).map(interruptionsIn))
+  const most = (faults: FaultOptions) =>
+    Math.max(...firstRuns.map(interruptionsAt(broadcast({ relays: true, faults }))))
   expect(most(reliableChannels)).toBe(1)
   expect(most({ include: ["crash"] })).toBe(1)
   expect(most({ include: ["bounce"] })).toBe(1)

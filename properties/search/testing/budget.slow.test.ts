@@ -3,11 +3,10 @@
 import { Effect } from "effect"
 import * as fc from "fast-check"
 import { beforeEach, expect, it, onTestFinished, vi } from "vitest"
+import { defineNodeSystem } from "#platform/node"
 import { holds } from "#search/testing"
 import { defineSystem } from "#simulator/kit"
 import { type AnySystem, defineScenario } from "#simulator/run"
-import { deposits } from "../../../demos/services/deposits/system.ts"
-import { isThorough } from "../../support/thorough/scale.ts"
 import { booking } from "../../tools/flaws/booking.ts"
 
 // The other tests keep 100 runs, which support/setup.ts sets.
@@ -37,7 +36,7 @@ const ticker = (millis: number) =>
 
 it("makes 1,000 cheap runs, 100 expensive ones, and a number in between that depends only on the seed", async () => {
   expect(await runsOf(ticker(1000))).toBe(1000)
-  expect(await runsOf(ticker(0.25))).toBe(100)
+  expect(await runsOf(ticker(0.8))).toBe(100)
   const between = await runsOf(ticker(2))
   expect(between).toSatisfy((runs: number) => runs > 100 && runs < 1000)
   expect(await runsOf(ticker(2))).toBe(between)
@@ -45,13 +44,18 @@ it("makes 1,000 cheap runs, 100 expensive ones, and a number in between that dep
 
 it("makes as many runs as numRuns says, whatever they cost", async () => {
   expect(await runsOf(ticker(1000), { numRuns: 7 })).toBe(7)
-  expect(await runsOf(ticker(0.25), { numRuns: 110 })).toBe(110)
+  expect(await runsOf(ticker(0.8), { numRuns: 110 })).toBe(110)
 })
 
 it("makes 100 runs of plain Node programs", async () => {
-  expect(await runsOf(deposits, { invariant: "no-defects" })).toBe(100)
+  const idle = defineNodeSystem({
+    name: "idle",
+    description: "It idles.",
+    nodes: { app: () => {} },
+    invariants: () => ({}),
+  })
+  expect(await runsOf(idle, { invariant: "no-defects" })).toBe(100)
 })
 
-if (isThorough)
-  it("finds a bug that needs a late message, a lost message and a restart", () =>
-    expect(holds(booking, { design: { cancel: "memory" }, shrink: 0 })).rejects.toThrow("atomic"))
+it("finds a bug that needs a late message, a lost message and a restart", () =>
+  expect(holds(booking, { design: { cancel: "memory" }, shrink: 0 })).rejects.toThrow("atomic"))

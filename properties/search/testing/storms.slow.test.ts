@@ -1,4 +1,5 @@
 /** An assertion that is given a system uses the storm that the commands use for its name. */
+
 import { execFileSync } from "node:child_process"
 import { Effect } from "effect"
 import { defineScenario, defineSystem, holds, scenarioOf } from "snowglobe"
@@ -7,11 +8,12 @@ import { geodns } from "snowglobe/systems/geodns"
 import { projection } from "snowglobe/systems/projection"
 import { describe, expect, it } from "vitest"
 import { storm } from "../../support/fixtures/stuck.ts"
+import { nodeFlags } from "../../support/node-flags.ts"
 import { sample } from "../../support/thorough/scale.ts"
 
-/** Runs a module in a new process. */
+/** Runs a module in a new process, with the built package. */
 const outputOf = (code: string): string => {
-  const args = ["--conditions=snowglobe-source", "--input-type=module", "--eval", code]
+  const args = [...nodeFlags.filter((flag) => !flag.startsWith("--conditions")), "--input-type=module", "--eval", code]
   return execFileSync(process.execPath, args, { cwd: import.meta.dirname, encoding: "utf8", stdio: "pipe" })
 }
 
