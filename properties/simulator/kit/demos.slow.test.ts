@@ -1,4 +1,5 @@
 /** Tests the systems in demos/protocols: correct designs pass under random faults, and flawed ones violate what they declare. */
+
 import { describe, expect, it } from "vitest"
 import { shake } from "#search"
 import { breaks, holds, matrix } from "#search/testing"
@@ -16,6 +17,7 @@ import { rateLimiter } from "../../../demos/protocols/rate-limiter.ts"
 import { tickets } from "../../../demos/protocols/tickets.ts"
 import { twoPhaseCommit } from "../../../demos/protocols/two-phase-commit.ts"
 import { oneNode } from "../../../demos/register.ts"
+import { findingWithin } from "../../support/known-violation.ts"
 import { runs, sample } from "../../support/thorough/scale.ts"
 
 const systems = [oneNode, quorum, lease, cacheAside, twoPhaseCommit, cron, chat, rateLimiter, tickets, busy, election]
@@ -68,9 +70,14 @@ describe("the quorum register", () => {
 describe("Paxos", () => {
   it("chooses one value", () => holds(paxos, { seed: 1, numRuns: runs(100) }))
 
-  it.each(["no-raise", "old-promise", "first-vote"] as const)("chooses two with the bug %s", (bug) =>
-    breaks(paxos, { design: { bug }, invariant: "agreement" }),
-  )
+  it.each([
+    ["no-raise", 242],
+    ["old-promise", 0],
+    ["first-vote", 0],
+  ])("chooses two with the bug %s", (bug, knownRun) => {
+    const batch = { seed: 1, design: { bug }, invariant: "agreement" }
+    expect(findingWithin(scenarioOf(paxos), batch, { numRuns: 1000, knownRun })?._tag).toBe("violation")
+  })
 })
 
 describe("cache-aside with plain fills", () => {

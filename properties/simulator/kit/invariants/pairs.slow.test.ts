@@ -1,6 +1,7 @@
 /** Each model and each ready-made invariant gives the right verdict at its first use: in a short search with the default options. */
-import { shake } from "snowglobe"
+import { scenarioOf, shake } from "snowglobe"
 import { describe, expect, it } from "vitest"
+import { checkRange } from "#search"
 import { runs, seed } from "../../../support/thorough/scale.ts"
 import { invariants, models } from "./pairs.fixtures.ts"
 
@@ -10,12 +11,15 @@ const pairs = [
 ]
 
 describe.each(pairs)("%s", (_, systemOf) => {
-  const search = (isFlawed: boolean) => shake(systemOf(isFlawed), { seed, numRuns: runs(50) })
+  const numRuns = runs(50)
 
   it("passes a correct system", () => {
-    const { verdict, inconclusive, defect, violation } = search(false)
+    const { verdict, inconclusive, defect, violation } = shake(systemOf(false), { seed, numRuns })
     expect(verdict, inconclusive ?? defect?.line ?? violation?.reason).toBe("holds")
   })
 
-  it("finds a flawed one", () => expect(search(true).violation?.invariant).toBe("rule"))
+  it("finds a flawed one", () => {
+    const { findings } = checkRange(scenarioOf(systemOf(true)), { seed }, 0, numRuns)
+    expect(findings).toMatchObject([{ _tag: "violation", invariant: "rule" }])
+  })
 })
