@@ -1,17 +1,19 @@
 /** Installs the packages of demos/real-packages, and replays each stored counterexample with the bug and with its fix. */
+
 import { execFileSync } from "node:child_process"
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { fileURLToPath } from "node:url"
 import * as Result from "effect/Result"
 import { beforeAll, describe, expect, it, onTestFinished } from "vitest"
-import { checkRange, inputOfBatch, shake, shrink } from "#search"
+import { checkRange, inputOfBatch, inputOfRun, shake, shrink } from "#search"
 import { outsidePromises } from "#simulator/kernel"
 import { type Input, readSaved, run, type Scenario } from "#simulator/run"
 import { loadScenarios } from "../../src/cli/load/catalogue.ts"
 import { findPostgres } from "../../src/platform/postgres/supervisor.ts"
 import { runCli, runCliJson } from "../cli/run-cli.ts"
 import { hasRedis } from "../support/fixtures/redis/conversation.ts"
+import { nodeFlags } from "../support/node-flags.ts"
 import { isThorough, sample, seed } from "../support/thorough/scale.ts"
 import { expressTutorial, withExpressReport } from "../tools/docs/express-output.ts"
 import { read } from "../tools/docs/sections.ts"
@@ -81,17 +83,17 @@ if (isThorough)
     expect([code, out]).toEqual([1, expect.stringContaining("✗ receives-broadcasts")])
   })
 
-/** Runs random inputs of a system in two processes, in opposite orders. */
-const expectEqualDigests = (system: string): void => {
+/** Runs random inputs of a system in this process and in a new one, in opposite orders. */
+const expectEqualDigests = async (system: string): Promise<void> => {
+  const file = join(folder, system, "system.js")
+  const numbers = Array.from({ length: isThorough ? 20 : 2 }, (_, nth) => nth + 1)
+  const storm = (await loadScenarios([file])).findLast(({ name }) => name.endsWith("/storm")) as Scenario
+  const own = await outsidePromises(() => numbers.map((nth) => run(storm, inputOfRun(storm, 1, nth)).digest))
+  expect(new Set(own).size).toBe(numbers.length)
+
   const script = join(import.meta.dirname, "../support/fixtures/redis/digests.ts")
-  const runs = Array.from({ length: isThorough ? 20 : 2 }, (_, nth) => String(nth + 1))
-  const digests = (order: readonly string[]) => {
-    const args = ["--conditions=snowglobe-source", script, join(folder, system, "system.js"), ...order]
-    return execFileSync(process.execPath, args, { encoding: "utf8" }).trim().split("\n")
-  }
-  const forwards = digests(runs)
-  expect(new Set(forwards).size).toBe(runs.length)
-  expect(digests(runs.toReversed()).reverse()).toEqual(forwards)
+  const args = [...nodeFlags, script, file, ...numbers.toReversed().map(String)]
+  expect(execFileSync(process.execPath, args, { encoding: "utf8" }).trim().split("\n").reverse()).toEqual(own)
 }
 
 describe.skipIf(!hasRedis)("with a real Redis", () => {
@@ -150,26 +152,34 @@ describe.skipIf(!hasRedis)("with a real Redis", () => {
 })
 
 describe("the Express tutorial", () => {
-  const replayIn = (files: string) =>
-    runCli("replay", join(files, "charged-once.json"), "--load", join(files, "system.js"), "--max-time", "60s")
+  const replayIn = (files: string, ...flags: readonly string[]) =>
+    runCli(
+      "replay",
+      join(files, "charged-once.json"),
+      "--load",
+      join(files, "system.js"),
+      "--max-time",
+      "60s",
+      ...flags,
+    )
 
   it("shows the report that its search prints", () => {
     expect(withExpressReport()).toBe(read(expressTutorial))
   })
 
-  if (isThorough)
-    it("charges an order twice, and no longer does with the change that the tutorial shows", async () => {
-      const files = mkdtempSync(join(folder, "tutorial-"))
-      onTestFinished(() => rmSync(files, { recursive: true }))
-      cpSync(join(folder, "express"), files, { recursive: true })
-      const [, before = "", after = ""] = /```diff\n-(.*)\n\+(.*)\n/.exec(read(expressTutorial)) ?? []
-      const payments = join(files, "payments.js")
-      writeFileSync(payments, readFileSync(payments, "utf8").replace(before, after))
+  it("charges an order twice, and no longer does with the change that the tutorial shows", async () => {
+    const files = mkdtempSync(join(folder, "tutorial-"))
+    onTestFinished(() => rmSync(files, { recursive: true }))
+    cpSync(join(folder, "express"), files, { recursive: true })
+    const [, before = "", after = ""] = /```diff\n-(.*)\n\+(.*)\n/.exec(read(expressTutorial)) ?? []
+    const payments = join(files, "payments.js")
+    writeFileSync(payments, readFileSync(payments, "utf8").replace(before, after))
 
-      const flawed = await replayIn(join(folder, "express"))
-      expect(flawed).toMatchObject({ code: 1, out: expect.stringMatching(/✗ charged-once.*POST \/charges → 201/s) })
-      expect((await replayIn(files)).code).toBe(0)
-    })
+    const flawed = await replayIn(join(folder, "express"))
+    expect(flawed).toMatchObject({ code: 1, out: expect.stringMatching(/✗ charged-once.*POST \/charges → 201/s) })
+    // The limit shortens the search that follows an edit.
+    expect((await replayIn(files, "--max-events", "2000")).code).toBe(0)
+  })
 })
 
 describe.skipIf(!hasRedis || findPostgres() === undefined)("the bookshop", () => {

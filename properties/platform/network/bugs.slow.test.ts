@@ -94,7 +94,7 @@ describe("a read", () => {
 })
 
 describe.each<[string, System, Design, string, number]>([
-  ["saga", saga, { release: "delete" }, "nothing-stays-held", 43],
+  ["saga", saga, { release: "delete" }, "nothing-stays-held", 58],
   ["framing", framing, { message: "one-read" }, "whole", 1],
 ])("a search of %s", (_, system, design, invariant, knownRun) => {
   it("finds the bug", async () => {

@@ -7,10 +7,20 @@ import { defineScenario, run } from "#simulator/run"
 
 type Spec = NodeSystemSpec<never, Record<never, never>, string, { call: null }>
 
-/** Starts a call on the client `c1` at 0.1 s. Returns the result of the run, and what the call returned or why it failed. */
-export const callOnce = async (system: System, name: string, input: unknown, faults = "", seed = 1) => {
+/**
+ * Starts a call on the client `c1` at 0.1 s. Returns the result of the run, and what the call returned or why it failed.
+ * A final check that fails is repeated up to `until`, in milliseconds.
+ */
+export const callOnce = async (
+  system: System,
+  name: string,
+  input: unknown,
+  faults = "",
+  seed = 1,
+  until = 1_000_000,
+) => {
   const calls = [{ at: 100, client: 1, call: { _tag: name, input } }]
-  const script = { calls, ...(faults && { faults }), calmAt: 20_000, until: 1_000_000 }
+  const script = { calls, ...(faults && { faults }), calmAt: 20_000, until }
   const scenario = defineScenario({ system, name: "test/script", script })
   const result = await outsidePromises(() => run(scenario, scenario.script(seed)))
   const returned = [...result.trace].find(({ kind }) => kind === Kind.return)?.value

@@ -1,8 +1,10 @@
 /** A service that responds with an error of its own, because Postgres has refused something that is not simulated, is not accused. */
+
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { defineNodeSystem } from "#platform/node"
 import { postgres } from "#platform/postgres"
+import type { System } from "#simulator/kit"
 
 import { findPostgres } from "../../../src/platform/postgres/supervisor.ts"
 import { callOnce } from "../network/simulate.ts"
@@ -21,17 +23,18 @@ const serviceThatRuns = (SQL: string) =>
     invariants: ({ available }) => ({ available: available("Calls succeed.") }),
   })
 
+/** The final check of `available` fails for as long as the run lasts. */
+const callBriefly = (system: System) => callOnce(system, "call", null, "", 1, 80_000)
+
 describe.skipIf(findPostgres() === undefined)("a call that fails", () => {
   it("at a statement that is not simulated has no verdict", async () => {
-    const { verdict, invariants } = await callOnce(
+    const { verdict, invariants } = await callBriefly(
       serviceThatRuns("SELECT pg_create_logical_replication_slot('changes', 'pgoutput')"),
-      "call",
-      null,
     )
     expect([verdict, invariants[0]?.undecided]).toEqual(["unknown", expect.stringContaining("logical replication")])
   })
 
   it("at a wrong statement is a violation", async () => {
-    expect((await callOnce(serviceThatRuns("SELECT 1 / 0"), "call", null)).verdict).toBe("violated")
+    expect((await callBriefly(serviceThatRuns("SELECT 1 / 0"))).verdict).toBe("violated")
   })
 })

@@ -14,7 +14,7 @@ import { runCliInline } from "../../cli/run-cli.ts"
 import { orders } from "../../support/fixtures/postgres/failover.ts"
 import { failovers, inputWithPromotions } from "../../support/fixtures/postgres/failovers.ts"
 import { scripted } from "../../support/fixtures/postgres/replicated.ts"
-import { isThorough } from "../../support/thorough/scale.ts"
+import { nodeFlags } from "../../support/node-flags.ts"
 import { expectResults, fixture, simulate, statementsOf } from "./runs.ts"
 
 const insert = (body: string) => `INSERT INTO posts (body) VALUES ('${body}') RETURNING id`
@@ -158,28 +158,27 @@ describe.skipIf(findPostgres() === undefined)("a promotion", () => {
 
   it("loses no write of a design that waits for the replica", () => holds(orders, { numRuns: 15 }))
 
-  if (isThorough)
-    it("reports exactly the lost commits, and repeats in another process", async () => {
-      const numbers = Array.from({ length: 20 }, (_, nth) => nth + 1)
-      const results = await outsidePromises(() => numbers.map((nth) => run(failovers, inputWithPromotions(nth))))
-      const lostCounts = results.map((result) => {
-        const committed = statementsOf(result).filter((statement) => statement.includes("→ INSERT 1"))
-        const stored = [...result.trace].findLast(({ value }) => Object(value).name === "orders")
-        const counts = lossesOf(result).map((text) => Number(/takes over.*? has lost (\d+)/.exec(text)?.[1] ?? 0))
-        const lost = counts.reduce((sum, count) => sum + count, 0)
-        expect(lost).toBe(committed.length - Object(stored?.value).value.length)
-        expect(result.verdict).not.toBe("violated")
-        return lost
-      })
-      expect(lostCounts.filter((count) => count > 0).length).toBeGreaterThan(3)
-      expect(results.flatMap(lossesOf).join()).toContain("is rewound")
-
-      const args = ["--conditions=snowglobe-source", fixture("replica-digests.ts"), "failovers"]
-      const others = execFileSync(process.execPath, [...args, ...numbers.toReversed().map(String)], {
-        encoding: "utf8",
-      })
-      expect(results.map(({ digest }) => digest)).toEqual(others.trim().split(" ").toReversed())
+  it("reports exactly the lost commits, and repeats in another process", async () => {
+    const numbers = Array.from({ length: 20 }, (_, nth) => nth + 1)
+    const results = await outsidePromises(() => numbers.map((nth) => run(failovers, inputWithPromotions(nth))))
+    const lostCounts = results.map((result) => {
+      const committed = statementsOf(result).filter((statement) => statement.includes("→ INSERT 1"))
+      const stored = [...result.trace].findLast(({ value }) => Object(value).name === "orders")
+      const counts = lossesOf(result).map((text) => Number(/takes over.*? has lost (\d+)/.exec(text)?.[1] ?? 0))
+      const lost = counts.reduce((sum, count) => sum + count, 0)
+      expect(lost).toBe(committed.length - Object(stored?.value).value.length)
+      expect(result.verdict).not.toBe("violated")
+      return lost
     })
+    expect(lostCounts.filter((count) => count > 0).length).toBeGreaterThan(3)
+    expect(results.flatMap(lossesOf).join()).toContain("is rewound")
+
+    const args = [...nodeFlags, fixture("replica-digests.ts"), "failovers"]
+    const others = execFileSync(process.execPath, [...args, ...numbers.toReversed().map(String)], {
+      encoding: "utf8",
+    })
+    expect(results.map(({ digest }) => digest)).toEqual(others.trim().split(" ").toReversed())
+  })
 
   it("happens only where the options allow it, and not through SQL", async () => {
     expect(() => scripted({}, "promote:replica@1s").script(1)).toThrow(/replica cannot be promoted.*promotable: true/)

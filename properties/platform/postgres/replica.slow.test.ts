@@ -2,22 +2,34 @@
 
 import { execFileSync } from "node:child_process"
 import { setTimeout as sleep } from "node:timers/promises"
-import { describe, expect, it } from "vitest"
+import { beforeAll, describe, expect, it } from "vitest"
 import { defineNodeSystem } from "#platform/node"
 import { postgres } from "#platform/postgres"
 import { inputOfRun } from "#search"
-import { breaks, holds } from "#search/testing"
+import { holds } from "#search/testing"
 import { outsidePromises } from "#simulator/kernel"
 import { Run, run } from "#simulator/run"
 import { findPostgres } from "../../../src/platform/postgres/supervisor.ts"
 import { posts } from "../../support/fixtures/postgres/replicated.ts"
-import { isThorough } from "../../support/thorough/scale.ts"
+import { findingWithin } from "../../support/known-violation.ts"
+import { nodeFlags } from "../../support/node-flags.ts"
 import { expectResults, fixture, simulate, statementsOf } from "./runs.ts"
 
 const insert = "db INSERT INTO posts DEFAULT VALUES RETURNING id"
 const count = "SELECT count(*)::int FROM posts"
 
 describe.skipIf(findPostgres() === undefined)("a replica", () => {
+  // The last test needs this run, which waits while the others proceed.
+  let held: Run
+  let twentySeconds: Promise<void>
+  beforeAll(async () => {
+    await simulate(posts)
+    held = await outsidePromises(() => new Run(posts, posts.script(1)))
+    await outsidePromises(() => held.advance(held.input.calmAt / 2))
+    twentySeconds = sleep(20_000)
+    return () => held.stop()
+  })
+
   it("is read-only, lags while its link stalls, and replays DDL and several segments of WAL", async () => {
     const result = await expectResults(
       {
@@ -77,40 +89,28 @@ describe.skipIf(findPostgres() === undefined)("a replica", () => {
     })
   })
 
-  it("has a lag that the search finds", () =>
-    breaks(posts, { design: { read: "soon" }, invariant: "own-write", numRuns: 20 }))
+  it("has a lag that the search finds", async () => {
+    const batch = { seed: 1, design: { read: "soon" }, invariant: "own-write" }
+    const found = await outsidePromises(() => findingWithin(posts, batch, { numRuns: 20, knownRun: 9 }))
+    expect(found?._tag).toBe("violation")
+  })
 
   it("lets a client wait for its own write", () => holds(posts, { numRuns: 12 }))
 
   it("gives equal digests in two processes in opposite orders", async () => {
     const numbers = Array.from({ length: 8 }, (_, nth) => nth + 1)
-    const args = [
-      "--conditions=snowglobe-source",
-      fixture("replica-digests.ts"),
-      "posts",
-      ...numbers.toReversed().map(String),
-    ]
+    const args = [...nodeFlags, fixture("replica-digests.ts"), "posts", ...numbers.toReversed().map(String)]
     const others = execFileSync(process.execPath, args, { encoding: "utf8" }).trim().split(" ").toReversed()
     expect(await outsidePromises(() => numbers.map((nth) => run(posts, inputOfRun(posts, 1, nth)).digest))).toEqual(
       others,
     )
   })
 
-  it("gives equal digests in opposite orders", async () => {
-    const digestsOf = (numbers: number[]) =>
-      outsidePromises(() => numbers.map((nth) => run(posts, inputOfRun(posts, 1, nth)).digest))
-    expect(await digestsOf([1, 2])).toEqual((await digestsOf([2, 1])).toReversed())
+  it("shows the same LSNs in a run that is held for 20 real seconds", async () => {
+    await twentySeconds
+    const { digest } = await simulate(posts)
+    expect(await outsidePromises(() => held.runToEnd().digest)).toBe(digest)
   })
-
-  if (isThorough)
-    it("shows the same LSNs in a run that is held for 20 real seconds", async () => {
-      const input = posts.script(1)
-      const { digest } = await simulate(posts, input)
-      const held = await outsidePromises(() => new Run(posts, input))
-      await outsidePromises(() => held.advance(input.calmAt / 2))
-      await sleep(20_000)
-      expect(await outsidePromises(() => held.runToEnd().digest)).toBe(digest)
-    })
 })
 
 describe("the options of a replica", () => {

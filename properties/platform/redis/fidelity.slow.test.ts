@@ -96,7 +96,9 @@ it.runIf(hasRedis && canPreload).each([2, 3])("replies like a plain server, in R
     renameSync(`${clock}.next`, clock)
   }
   setClock(steps[0]?.millis)
-  const server = spawn(String(findRedis()), ["--port", "0", "--unixsocket", socket, "--save", ""], {
+  // The allocator's thread would spin, because its timeouts are in the past of the real clock.
+  const options = ["--port", "0", "--unixsocket", socket, "--save", "", "--jemalloc-bg-thread", "no"]
+  const server = spawn(String(findRedis()), options, {
     env: { ...process.env, LD_PRELOAD: library, CLOCK: clock },
     stdio: "ignore",
   })

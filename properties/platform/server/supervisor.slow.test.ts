@@ -1,4 +1,5 @@
 /** No real server, script or temporary folder outlives its command, whichever of their processes gets a signal. */
+
 import { execFileSync, spawn } from "node:child_process"
 import { once } from "node:events"
 import { chmodSync, globSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs"
@@ -10,6 +11,7 @@ import { findPostgres } from "../../../src/platform/postgres/supervisor.ts"
 import { findRedis } from "../../../src/platform/redis/server.ts"
 import { signal } from "../../../src/platform/server/supervisor.ts"
 import { eventually } from "../../support/eventually.ts"
+import { nodeFlags } from "../../support/node-flags.ts"
 
 const fixture = join(import.meta.dirname, "../../support/fixtures/servers.ts")
 
@@ -30,7 +32,7 @@ const start = async (server: string, then: "block" | "idle" | "finished" | "sear
   chmodSync(folder, 0o777)
   // The servers must ignore these settings.
   const env = { ...process.env, TMPDIR: folder, PGDATA: "/nowhere", PGHOST: "nowhere", PGPORT: "1" }
-  const child = spawn(process.execPath, ["--conditions=snowglobe-source", fixture, server, then], {
+  const child = spawn(process.execPath, [...nodeFlags, fixture, server, then], {
     env,
     stdio: ["pipe", "pipe", "inherit"],
   })
@@ -52,7 +54,7 @@ const start = async (server: string, then: "block" | "idle" | "finished" | "sear
     for (const { pid } of started()) signal(pid, "SIGKILL")
     rmSync(folder, { recursive: true, force: true })
   })
-  return { child, output, folder, pids, started, leftovers: () => [...started(), ...readdirSync(folder)] }
+  return { child, output, folder, pids, started }
 }
 
 type Victim = "command" | "supervisor" | "supervisor's group" | "guard"
@@ -73,7 +75,7 @@ describe.each([
   ["postgres", findPostgres() !== undefined],
 ])("the servers of a %s node", (server, isInstalled) => {
   it.runIf(isInstalled).each(cases)("leave nothing behind after %s to %j (%s)", async (name, victims, then) => {
-    const { output, pids, started, leftovers } = await start(server, then)
+    const { output, folder, pids, started } = await start(server, then)
     await eventually(() =>
       expect(started()).toContainEqual(
         expect.objectContaining({ command: expect.stringMatching(new RegExp(`^\\S*(${server}|valkey)`)) }),
@@ -82,7 +84,9 @@ describe.each([
     if (server === "postgres" && then === "block")
       await eventually(() => expect(started().map(({ state }) => state[0])).toContain("T"))
     for (const victim of victims) process.kill(victim === "supervisor's group" ? -pids.supervisor : pids[victim], name)
-    await eventually(() => expect(leftovers()).toEqual([]))
+    // The folder goes last, and is much cheaper to poll than the processes.
+    await eventually(() => expect(readdirSync(folder)).toEqual([]))
+    await eventually(() => expect(started()).toEqual([]))
     if (then === "search")
       expect(await output).toBe(
         `started\n${server}: a signal has ended the supervisor of the servers; run the command again\n`,

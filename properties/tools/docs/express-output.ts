@@ -18,7 +18,9 @@ export const withExpressReport = (): string => {
   try {
     cpSync(realPackage("express"), cwd, { recursive: true })
     const env = { ...process.env, NO_COLOR: "1" }
-    const { status, stdout, stderr } = spawnSync(process.execPath, [bin, ...command.split(" ")], { cwd, env })
+    // The report is the same with any number of processes, and each would load Express.
+    const args = [bin, ...command.split(" "), "--jobs", "1"]
+    const { status, stdout, stderr } = spawnSync(process.execPath, args, { cwd, env })
     if (status !== 1) throw new Error(`The tutorial's search ends with the exit code ${status}: ${stderr}`)
     const report = String(stdout).replace(/\bsg1\.\S+/g, "sg1.…")
     return withSection(expressTutorial, text, "report", `\`\`\`text\n${report.trimEnd()}\n\`\`\``)
