@@ -1,12 +1,28 @@
 /** A worker that executes its tasks in the test's process. It copies every message, as the channel to a real worker does. */
+import { taskExecutor as answerExecutor } from "../../src/cli/grading/answer-executor.ts"
 import type { WorkerLimits } from "../../src/cli/pool/limits.ts"
 import { taskExecutor } from "../../src/cli/pool/tasks.ts"
-import type { FromWorker, Listener, Worker, WorkerSetup } from "../../src/cli/pool/worker-process.ts"
+import type { FromWorker, Listener, Worker, WorkerEvent, WorkerSetup } from "../../src/cli/pool/worker-process.ts"
 
 /** The workers load their files one after another, because imports of a user's files must not overlap. */
 let loading: Promise<unknown> = Promise.resolve()
 
+const { exit } = process
+
+/** An answer's worker has a working folder of its own, and replaces `process.exit`. Returns the function that undoes both. */
+const enterWorkerOf = ({ answer }: WorkerSetup): (() => void) => {
+  if (answer === undefined) return () => {}
+  const home = process.cwd()
+  process.chdir(answer.copy?.cwd ?? home)
+  return () => {
+    process.chdir(home)
+    process.exit = exit
+  }
+}
+
 export const startInlineWorker = (setup: WorkerSetup, _: WorkerLimits, listener: Listener): Worker => {
+  const leave = enterWorkerOf(setup)
+  const executorOf = setup.answer === undefined ? taskExecutor : answerExecutor
   let isKilled = false
   const lose = (why: string): void => {
     if (isKilled) return
@@ -23,9 +39,8 @@ export const startInlineWorker = (setup: WorkerSetup, _: WorkerLimits, listener:
     setImmediate(deliver, structuredClone(message))
     return true
   }
-  const executor = loading.then(() =>
-    taskExecutor(structuredClone(setup), (run, event) => respond({ _tag: "alive", run, event })),
-  )
+  const alive = (run: number, event?: WorkerEvent) => respond({ _tag: "alive", run, event })
+  const executor = loading.then(() => executorOf(structuredClone(setup), alive))
   loading = executor.catch((error: unknown) => lose(String(error)))
   const worker: Worker = {
     task: undefined,
@@ -37,6 +52,7 @@ export const startInlineWorker = (setup: WorkerSetup, _: WorkerLimits, listener:
     },
     kill: () => {
       isKilled = true
+      leave()
     },
   }
   return worker

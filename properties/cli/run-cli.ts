@@ -2,9 +2,12 @@
  * Runs command lines inside the test's process, and captures their output and exit code. A new process is slow to
  * start, so start one only to test what needs it: signals, pipes, exit, a run that hangs, or state that leaks between runs.
  */
+import inspector from "node:inspector"
 import * as Console from "effect/Console"
 import * as Effect from "effect/Effect"
-import { expect } from "vitest"
+// When it loads, esbuild fixes the folder in which it will start. A test may load it in a folder that it then removes.
+import "esbuild"
+import { expect, vi } from "vitest"
 import { invoke } from "../../src/cli/main.ts"
 import { StartWorker, searchDefaults } from "../../src/cli/pool/pool.ts"
 import { startInlineWorker } from "./inline-worker.ts"
@@ -35,7 +38,7 @@ const withJson = (result: CliResult) => {
   return { ...result, json: JSON.parse(result.out) }
 }
 
-/** Runs a command line. `shake`, `matrix` and `merge` start real worker processes. */
+/** Runs a command line. `shake`, `matrix`, `merge`, `check` and `grade` start real worker processes. */
 export const runCli = (...args: readonly string[]) => capture(invoke(args))
 export const runCliJson = async (...args: readonly string[]) => withJson(await runCli(...args, "--json"))
 
@@ -43,6 +46,9 @@ export const runCliJson = async (...args: readonly string[]) => withJson(await r
 export const runCliInline = (...args: readonly string[]) =>
   capture(Effect.provideService(invoke(args), StartWorker, startInlineWorker))
 export const runCliInlineJson = async (...args: readonly string[]) => withJson(await runCliInline(...args, "--json"))
+
+/** With `using`, reports have no reruns until the end of the block, as under a debugger. Their verdict and their commands stay. */
+export const withoutReruns = (): Disposable => vi.spyOn(inspector, "url").mockReturnValue("a debugger's")
 
 /** Sets the wall-clock durations in JSON output to 0, so that outputs can be compared. */
 export const withoutTimings = (out: string): string => out.trimEnd().replace(/"millis":[\d.]+/g, '"millis":0')

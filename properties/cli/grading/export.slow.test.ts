@@ -6,7 +6,8 @@ import { unzipSync } from "fflate"
 import { expect, it, onTestFinished, vi } from "vitest"
 import { lessons, noProgress } from "#lessons"
 import { ProgressStore } from "../../../src/cli/lesson/progress-store.ts"
-import { runCli, runCliJson } from "../run-cli.ts"
+import { allowFastClock } from "../fast-clock.ts"
+import { runCli, runCliInline, runCliInlineJson, runCliJson } from "../run-cli.ts"
 import { accepts, inTeachersProject, isSorted, lesson, right, rule, write, zip } from "./classroom.ts"
 
 inTeachersProject()
@@ -44,7 +45,7 @@ it("grades what submit has packed and what was handed in loosely, and fills in t
     }),
     "sheet.csv": `Identifier,Full name,Status,Grade,Maximum Grade\n${["1,Ann Lee", "2,Dee Rao", "3,Eli Park"].map((each) => `Participant ${each},,,10.00\n`).join("")}`,
   })
-  const { code, out, err } = await runCli(
+  const { code, out, err } = await runCliInline(
     "grade",
     "homework.ts",
     "moodle.zip",
@@ -83,7 +84,7 @@ it("an answer imports only the handout and its own submission, and cannot replac
     "imports/replacer/accept/exercise.ts": `const own = "./check.ts"\n${right}`,
     "imports/replacer/accept/check.ts": "throw new Error('replaced')",
   })
-  expect((await runCliJson("grade", "accept", "imports", "--runs", "5")).json.students).toMatchObject([
+  expect((await runCliInlineJson("grade", "accept", "imports", "--runs", "5")).json.students).toMatchObject([
     { points: 1 },
     { parts: [{ status: "does not load", feedback: expect.stringContaining("neither in the handout nor") }] },
     { points: 0 },
@@ -114,7 +115,7 @@ it("copies a program that an exercise names, and tells the teacher about one tha
     "programs/routes.js": "",
     "doubles/ann/exercise.ts": "export const double = (n: number) => 2 * n",
   })
-  const grade = () => runCli("grade", "double", "doubles", "--runs", "20")
+  const grade = () => runCliInline("grade", "double", "doubles", "--runs", "20")
   expect(await grade()).toMatchObject({ code: 0, out: expect.stringMatching(/ann +1\/1/) })
   write({ "double/check.ts": withProgram('["..", "programs", "api.js"].join("/")') })
   expect(await grade()).toMatchObject({
@@ -126,12 +127,15 @@ it("copies a program that an exercise names, and tells the teacher about one tha
 it("an exercise's solution.ts is a right answer", async () => {
   const folder = fileURLToPath(new URL("../../../demos/exercises/consumer-invariant", import.meta.url))
   cpSync(`${folder}/solution.ts`, "tried/ann/exercise.ts")
-  expect((await runCliJson("grade", folder, "tried")).json.students).toMatchObject([{ points: 1 }])
+  expect((await runCliInlineJson("grade", folder, "tried")).json.students).toMatchObject([{ points: 1 }])
 })
 
 it("the answers to a lesson keep to --time", async () => {
+  allowFastClock()
+  const quiz = readFileSync("homework.ts", "utf8").replace(/.*exercise:.*\n/g, "")
   write({
-    "quiz.ts": readFileSync("homework.ts", "utf8").replace(/.*exercise:.*\n/g, ""),
+    // The worker loads this file last, and the test's own process has no such function.
+    "quiz.ts": `${quiz}globalThis.speedUpClock?.()`,
     "long/ann/a.txt": lesson("b").replace("@2s", "@23h"),
   })
   expect((await runCliJson("grade", "quiz.ts", "long", "--time", "8s")).json.students).toMatchObject([

@@ -1,9 +1,10 @@
-/** A teacher follows the guide in a folder outside the repository, and grades a class with real worker processes. */
+/** A teacher follows the guide in a folder outside the repository, and grades a class. The bad answers and one lesson get real worker processes. */
 import { existsSync, readFileSync } from "node:fs"
 import { expect, it } from "vitest"
 import { lessons, noProgress, type Submission } from "#lessons"
 import { ProgressStore } from "../../../src/cli/lesson/progress-store.ts"
-import { runCli, runCliJson } from "../run-cli.ts"
+import { allowFastClock } from "../fast-clock.ts"
+import { runCli, runCliInline, runCliInlineJson, runCliJson } from "../run-cli.ts"
 import { accepts, guide, inTeachersProject, isSorted, lesson, right, rule, write, wrong } from "./classroom.ts"
 
 inTeachersProject()
@@ -20,7 +21,7 @@ it("the tutorial gives its table, a gradebook, and feedback whose command replay
     "submissions/__MACOSX/cy/accept/._exercise.ts": "",
   })
   const args = ["grade", "homework.ts", "submissions", "--csv", "grades.csv", "--seed", "4711", "--runs", "30"]
-  const { code, out } = await runCli(...args)
+  const { code, out } = await runCliInline(...args)
   expect({ code, out }).toEqual({ code: 0, out: /```text\n(student .*?)\n```/s.exec(guide)?.[1] })
   const csv = readFileSync("grades.csv", "utf8")
   expect(csv).toBe(
@@ -72,7 +73,9 @@ it("check names process.exit in an algorithm, even if the answer catches its err
 })
 
 it("check ends a rule that loops", async () => {
-  write({ "loop/check.ts": readFileSync("order/check.ts", "utf8"), "loop/exercise.ts": rule("for (;;);") })
+  allowFastClock()
+  const answer = rule("speedUpClock(); for (;;);")
+  write({ "loop/check.ts": readFileSync("order/check.ts", "utf8"), "loop/exercise.ts": answer })
   expect(await runCli("check", "loop", "--watchdog", "1s")).toMatchObject({
     code: 1,
     out: expect.stringContaining("timed out after 1 s"),
@@ -85,7 +88,7 @@ it("writes Gradescope's results for one submission, and replaces its own file", 
     "one/answers.txt": lesson("a"),
   })
   for (const _ of ["writes", "replaces"])
-    expect(await runCli("grade", "quiz.ts", "one", "--gradescope", "results.json")).toMatchObject({ code: 0 })
+    expect(await runCliInline("grade", "quiz.ts", "one", "--gradescope", "results.json")).toMatchObject({ code: 0 })
   expect(JSON.parse(readFileSync("results.json", "utf8"))).toMatchObject({
     score: 2,
     tests: [{ name: "async-replication", score: 2, max_score: 3, output: expect.stringContaining("✗ Question") }],
@@ -120,7 +123,7 @@ it("grades the file that a student saves from the terminal, and gives no points 
     expect(await save()).toMatchObject({ code: 0 })
     write({ [fileOf(student)]: readFileSync("saved.txt") })
   }
-  expect((await runCliJson("grade", "lessons.ts", "class")).json.students).toMatchObject([
+  expect((await runCliInlineJson("grade", "lessons.ts", "class")).json.students).toMatchObject([
     { points: 1 },
     { points: 3 },
     { points: 2, parts: [{ reason: "2 of 3 right, and 1 on a later try" }] },
@@ -139,7 +142,7 @@ it("finds a lesson's answers among other mentions of its command", async () => {
     "mentions/two/answers.txt": lesson("a") + lesson("b"),
     "mentions/wrapped/answers.txt": lesson("b").replace("--faults", "\\\r\n  --faults"),
   })
-  expect((await runCliJson("grade", "mentions.ts", "mentions")).json.students).toMatchObject([
+  expect((await runCliInlineJson("grade", "mentions.ts", "mentions")).json.students).toMatchObject([
     { student: "instructions", points: 3 },
     { student: "none", parts: [{ status: "not started" }] },
     { student: "requoted", points: 3 },
@@ -154,7 +157,7 @@ it("counts copies with other line ends as one, and does not quote a passed desig
   // In this run, the flawed design happens to do no harm.
   const check = readFileSync("order/check.ts", "utf8").replace(/inputs: .*/, "inputs: fc.constant([1]),")
   write({ "harmless/check.ts": check, "harmless/exercise.ts": answer })
-  const { out, err } = await runCli("grade", "harmless", "ends", "--runs", "1")
+  const { out, err } = await runCliInline("grade", "harmless", "ends", "--runs", "1")
   expect(out).toMatch(/al +0\/1 +unknown/)
   expect(err).toContainEqual(expect.stringContaining("al, harmless: the result is unknown"))
 })
@@ -172,7 +175,7 @@ export const own = { ...lessons.find(({ name }) => name === "async-replication")
 export default defineAssignment([{ lesson: "quorums", points: 3 }])`,
     "renamed/ed/answers.txt": lesson("b").replace("async-replication", "quorums"),
   })
-  expect((await runCliJson("grade", "renamed.ts", "renamed")).json.students).toMatchObject([{ points: 3 }])
+  expect((await runCliInlineJson("grade", "renamed.ts", "renamed")).json.students).toMatchObject([{ points: 3 }])
 })
 
 it("the tutorial's course has its own numbers", async () => {
@@ -183,7 +186,7 @@ it("the tutorial's course has its own numbers", async () => {
 it("refuses a broken exercise, instead of failing the class", async () => {
   write({ "broken/check.ts": 'import { accepts } from "./exercise.ts"\naccepts.a.b', "broken/exercise.ts": right })
   write({ "few/ann/exercise.ts": right })
-  expect(await runCli("grade", "broken", "few", "--csv", "none.csv")).toMatchObject({
+  expect(await runCliInline("grade", "broken", "few", "--csv", "none.csv")).toMatchObject({
     code: 3,
     err: [expect.stringContaining("the exercise broken fails with its own exercise.ts")],
   })

@@ -8,6 +8,7 @@ import { fileURLToPath } from "node:url"
 import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest"
 import { eventually } from "../../support/eventually.ts"
 import { read } from "../../tools/docs/sections.ts"
+import { allowFastClock } from "../fast-clock.ts"
 import { runCli } from "../run-cli.ts"
 
 const project = mkdtempSync(join(tmpdir(), "snowglobe-limits-"))
@@ -114,10 +115,12 @@ it.each([
   })
 })
 
+const loop = "speedUpClock(); for (;;);"
+
 it.each([
-  ["loops at its top level", "for (;;);", "", ["--watchdog", "1s"], "1 s of CPU time (--watchdog)"],
-  ["loops in a run", "", "for (;;);", [], /is stuck in an infinite loop at \S+exercise\.ts:\d+/],
-  ["needs too long in all", "for (;;);", "", ["--time", "10s"], "10 s of CPU time (--time)"],
+  ["loops at its top level", loop, "", ["--watchdog", "1s"], "1 s of CPU time (--watchdog)"],
+  ["loops in a run", "", loop, [], /is stuck in an infinite loop at \S+exercise\.ts:\d+/],
+  ["needs too long in all", loop, "", ["--time", "10s"], "10 s of CPU time (--time)"],
   // On a slow machine, loading can use up the CPU time first.
   ["only waits", "awaitGate()", "", ["--watchdog", "1s"], /it timed out after .* \(--watchdog\)/],
   ["kills itself", 'process.kill(process.pid, "SIGKILL")', "", [], "it kills its own process"],
@@ -137,6 +140,7 @@ it.each([
     "its process exited with code 0",
   ],
 ])("an answer that %s does not end", async (_, topLevel, body, flags, why) => {
+  allowFastClock()
   const { code, out } = await exerciseWith(topLevel, body).check(...flags)
   expect(out).toMatch(/^the check ended without a verdict: /)
   expect(out).toMatch(why)
@@ -152,7 +156,7 @@ it("the children of an answer end with its check, even detached ones", async () 
 
 it("a worker that loops and its children stop with the command, and end when it gets SIGKILL", async () => {
   const { folder, nthPid, pids } = exerciseWith("startChild(false); startChild(true); for (;;);")
-  const args = ["--conditions=snowglobe-source", inRepository("src/cli/bin.ts"), "check", folder]
+  const args = [inRepository("src/bin/snowglobe"), "check", folder]
   const command = spawn(process.execPath, [...args, "--watchdog", "1h", "--time", "1h"], { stdio: "ignore" })
   onTestFinished(() => void command.kill("SIGKILL"))
   await nthPid(2)

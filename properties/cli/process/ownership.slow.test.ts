@@ -45,6 +45,7 @@ const hostile = (code: number) => `
   process.chdir("..")`
 
 const violating = ["run", "replication/lost-write", "--faults", "crash:n1@3s"]
+const brieflyViolating = ["run", "table/storm", "--design", "index=async"]
 
 describe("a loaded module", () => {
   it("changes neither the exit code of a violation nor a long output", async () => {
@@ -62,7 +63,7 @@ describe("a loaded module", () => {
   })
 
   it("does not hide the verdict when the output pipe is closed", async () => {
-    expect(await runWith("setInterval(() => {}, 1000)", violating, true)).toMatchObject({ code: 1, err: "" })
+    expect(await runWith("setInterval(() => {}, 1000)", brieflyViolating, true)).toMatchObject({ code: 1, err: "" })
   })
 
   it.each([

@@ -8,7 +8,7 @@ import { lessons, type SavedProgress } from "#lessons"
 import { checkOutput, decodeToken, openToken, readSaved, run } from "#simulator/run"
 import { scenarios } from "#systems"
 import { ProgressStore } from "../../../src/cli/lesson/progress-store.ts"
-import { runCli, runCliJson } from "../run-cli.ts"
+import { runCli, runCliInlineJson, runCliJson } from "../run-cli.ts"
 
 const pathOf = (release: string, name: string) => join(import.meta.dirname, release, `${name}.json`)
 const read = (release: string, name: string) => JSON.parse(readFileSync(pathOf(release, name), "utf8"))
@@ -81,7 +81,7 @@ it("the hand-in of 6ae0b4c6 gets its grade, and its progress gives the same comm
   writeFileSync("homework.ts", `import { defineAssignment } from "snowglobe/exercises"\nexport default ${assignment}`)
   const commandIn = (file: string) => /^npx .*/m.exec(readFileSync(file, "utf8"))?.[0] ?? expect.fail(file)
   const command = commandIn("class/ann/hand-in.txt")
-  expect((await runCliJson("grade", "homework.ts", "class")).json.students).toMatchObject([
+  expect((await runCliInlineJson("grade", "homework.ts", "class")).json.students).toMatchObject([
     { points: 1, parts: [{ reason: "1 of 4 right", feedback: expect.stringContaining(command) }] },
   ])
   await runCli("lesson", "read-your-writes", "--save", "new.txt")

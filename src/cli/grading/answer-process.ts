@@ -12,7 +12,8 @@ import * as flags from "../flags.ts"
 import { seedOf } from "../input.ts"
 import { parseInteger, parseRealTime, parseSize } from "../parsers.ts"
 import type { WorkerLimits } from "../pool/limits.ts"
-import { type Listener, type WorkerLoss, WorkerProcess } from "../pool/worker-process.ts"
+import { StartWorker } from "../pool/pool.ts"
+import type { Listener, WorkerLoss } from "../pool/worker-process.ts"
 import { acceptOr, refuse } from "../usage.ts"
 import type { AnswerRequest } from "./answer-request.ts"
 import type { PartOutcome } from "./outcome.ts"
@@ -56,7 +57,7 @@ const betweenAttempts = "1 second"
 
 /** Checks an answer in one worker. Fails if that ends without a verdict. */
 const attempt = (answer: AnswerRequest, limits: WorkerLimits, onRun?: (run: number) => void) =>
-  Effect.suspend(() => {
+  StartWorker.use((startWorker) => {
     const ended = Deferred.makeUnsafe<PartOutcome, WorkerLoss>()
     const listener: Listener = {
       onMessage: (_, message) => {
@@ -68,7 +69,7 @@ const attempt = (answer: AnswerRequest, limits: WorkerLimits, onRun?: (run: numb
         Deferred.doneUnsafe(ended, Effect.fail(run === undefined ? { ...loss, cause: "outside" } : loss)),
     }
     const start = Effect.try({
-      try: () => new WorkerProcess({ load: [answer.file], answer }, limits, listener),
+      try: () => startWorker({ load: [answer.file], answer }, limits, listener),
       catch: (error): WorkerLoss => ({ cause: "outside", why: `it cannot start: ${(error as Error).message}` }),
     })
     return Effect.acquireUseRelease(
