@@ -5,7 +5,7 @@ import { join } from "node:path"
 import { expect, it, onTestFinished } from "vitest"
 import { run, tokenOfRun } from "#simulator/run"
 import { scenarioNamed } from "#systems"
-import { runCli, runCliInline } from "./run-cli.ts"
+import { runCli, runCliInline, withoutReruns } from "./run-cli.ts"
 
 const race = scenarioNamed("list/trim-race")
 const tokenOf = (seed: number) => tokenOfRun(run(race, race.script(seed))) as string
@@ -17,6 +17,7 @@ it.each([["list"], ["shake", race.name, "--jobs", "1"], ["diff", tokenOf(1), tok
 )
 
 it("replay --trace prints the operations of disks", async () => {
+  using _ = withoutReruns()
   expect((await runCli("replay", tokenOf(1))).out).not.toMatch(/syncs \d+ bytes/)
   expect((await runCli("replay", tokenOf(1), "--trace")).out).toMatch(/syncs \d+ bytes/)
 })
@@ -74,9 +75,12 @@ it("--ascii applies to standard error too, and only to its own command", async (
 it.each([".svg", ".mmd"])("replay saves the same %s with and without --at", async (extension) => {
   const folder = mkdtempSync(join(tmpdir(), "snowglobe-flags-"))
   onTestFinished(() => rmSync(folder, { recursive: true }))
+  const table = scenarioNamed("table/storm")
+  const script = table.script(1)
+  const token = tokenOfRun(run(table, { ...script, design: { ...script.design, index: "async" } })) as string
   const savedWith = async (...flags: readonly string[]) => {
     const path = join(folder, `${flags.length}${extension}`)
-    expect((await runCli("replay", tokenOf(1), "--save", path, ...flags)).code).toBe(1)
+    expect((await runCli("replay", token, "--save", path, ...flags)).code).toBe(1)
     return readFileSync(path, "utf8")
   }
   expect(await savedWith("--at", "100ms")).toBe(await savedWith())

@@ -1,25 +1,27 @@
 /** A result is refused where anything that its runs have read is different. Shards and the queue share that check. */
 import { rmSync } from "node:fs"
 import { join } from "node:path"
-import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest"
+import { afterAll, beforeAll, describe, expect, it } from "vitest"
 import { writeFiles } from "../support/folders.ts"
+import { runCliInline } from "./run-cli.ts"
 import { skipReason } from "./work-queue/postgres.ts"
-import { createProject, factorFiles, runIn, search } from "./work-queue/service.fixtures.ts"
+import { createProject, enterCopy, factorFiles, runIn, search } from "./work-queue/service.fixtures.ts"
 
-const [there, here] = [createProject(), createProject()]
-afterAll(() => {
-  for (const folder of [there, here]) rmSync(folder, { recursive: true })
-})
+/** The project in which a process of the built command writes the shards. */
+const there = createProject()
+afterAll(() => rmSync(there, { recursive: true }))
 
 const shard = ["--runs", "3", "--jobs", "1", "--shard", "1/1", "--out"]
 
-describe("the shard of a service", () => {
-  const merge = (env = {}) => runIn(here, ["merge", join(there, "shard.json"), "--load", "system.ts"], env)
-  beforeAll(() => expect(runIn(there, [...search, ...shard, "shard.json"])).toMatchObject({ code: 0 }))
-  afterEach(() => writeFiles(here, factorFiles(1)))
+const refusal = (reason: string) => ({ code: 3, out: "", err: [expect.stringContaining(reason)] })
 
-  it("merges in a copy of the project", () => {
-    expect(merge()).toMatchObject({ code: 0, err: "" })
+describe("the shard of a service", () => {
+  const merge = () => runCliInline("merge", join(there, "shard.json"), "--load", "system.ts")
+  beforeAll(() => expect(runIn(there, [...search, ...shard, "shard.json"])).toMatchObject({ code: 0 }))
+
+  it("merges in a copy of the project", async () => {
+    enterCopy()
+    expect(await merge()).toMatchObject({ code: 0, err: [] })
   })
 
   it.each([
@@ -28,25 +30,24 @@ describe("the shard of a service", () => {
     ["required.cjs", "another version of 'required.cjs'"],
     ["config.json", "another version of 'config.json'"],
     ["node_modules/factor/package.json", "another version of 'node_modules/factor/package.json'"],
-  ] as const)("is refused after a change to %s", (file, reason) => {
-    writeFiles(here, { [file]: factorFiles(2)[file] })
-    expect(merge()).toEqual({ code: 3, out: "", err: expect.stringContaining(`comes from ${reason}`) })
+  ] as const)("is refused after a change to %s", async (file, reason) => {
+    enterCopy({ [file]: factorFiles(2)[file] })
+    expect(await merge()).toEqual(refusal(`comes from ${reason}`))
   })
 
-  it("is refused if a file is missing", () => {
-    rmSync(join(here, "config.json"))
-    expect(merge()).toMatchObject({ code: 3, err: expect.stringContaining("another version of 'config.json'") })
+  it("is refused if a file is missing", async () => {
+    enterCopy()
+    rmSync("config.json")
+    expect(await merge()).toEqual(refusal("another version of 'config.json'"))
   })
 
-  it("is refused if the environment changes the scripted run", () => {
-    expect(merge({ FACTOR: "2" })).toMatchObject({
-      code: 3,
-      err: expect.stringContaining("the scripted run has another"),
-    })
+  it("is refused if the environment changes the scripted run", async () => {
+    enterCopy({}, { FACTOR: "2" })
+    expect(await merge()).toEqual(refusal("the scripted run has another"))
   })
 })
 
-it("a shard is refused if the environment changes only what follows a crash", () => {
+it("a shard is refused if the environment changes only what follows a crash", async () => {
   const system = `
     import { Effect } from "effect"
     import { always, defineSystem, Events } from "snowglobe"
@@ -57,16 +58,16 @@ it("a shard is refused if the environment changes only what follows a crash", ()
       invariants: { any: always("It starts.", ({ on, check }) => on(Events.starts, () => check(true))) },
     })
     const word = process.env.WORD`
-  writeFiles(here, { "restarts.ts": system })
-  const run = (args: readonly string[], WORD: string) => runIn(here, [...args, "--load", "restarts.ts"], { WORD })
-  expect(run(["shake", "restarts", "--runs", "20", "--jobs", "1", "--shard", "1/1", "--out", "r.json"], "a").code).toBe(
-    0,
-  )
-  expect(run(["merge", "r.json"], "a")).toMatchObject({ code: 0, err: "" })
-  expect(run(["merge", "r.json"], "b")).toMatchObject({
-    code: 3,
-    err: expect.stringMatching(/run \d+ has another trace/),
-  })
+  writeFiles(there, { "restarts.ts": system })
+  const load = ["--load", "restarts.ts"]
+  const args = ["shake", "restarts", "--runs", "20", "--jobs", "1", "--shard", "1/1", "--out", "r.json", ...load]
+  expect(runIn(there, args, { WORD: "a" }).code).toBe(0)
+  const mergeWith = (WORD: string) => {
+    enterCopy({ "restarts.ts": system }, { WORD })
+    return runCliInline("merge", join(there, "r.json"), ...load)
+  }
+  expect(await mergeWith("a")).toMatchObject({ code: 0, err: [] })
+  expect(await mergeWith("b")).toMatchObject({ code: 3, err: [expect.stringMatching(/run \d+ has another trace/)] })
 })
 
 it.skipIf(skipReason !== undefined).each([
@@ -86,12 +87,16 @@ it.skipIf(skipReason !== undefined).each([
       nodes: { db: postgres({ setup, watch: { rows: "SELECT * FROM t" } }) },
       invariants: ({ facts }) => ({ any: always("It has rows.", ({ on, check }) => on(facts("rows"), () => check(true))) }),
     })`
-  writeFiles(here, { "stored.ts": system, "schema.sql": "CREATE TABLE t (id int UNIQUE)" })
+  const files = { "stored.ts": system, "schema.sql": "CREATE TABLE t (id int UNIQUE)" }
+  writeFiles(there, files)
   const load = ["--load", "stored.ts"]
-  expect(runIn(here, ["shake", "stored", ...load, ...shard, `${kind}.json`])).toMatchObject({ code: 0 })
-  expect(runIn(here, ["merge", `${kind}.json`, ...load]).err).toBe("")
-  writeFiles(here, { "schema.sql": "CREATE TABLE t (id int)" })
-  expect(runIn(here, ["merge", `${kind}.json`, ...load])).toMatchObject({
+  expect(runIn(there, ["shake", "stored", ...load, ...shard, `${kind}.json`])).toMatchObject({ code: 0 })
+  const mergeWith = (edits = {}) => {
+    enterCopy({ ...files, ...edits })
+    return runIn(".", ["merge", join(there, `${kind}.json`), ...load])
+  }
+  expect(mergeWith().err).toBe("")
+  expect(mergeWith({ "schema.sql": "CREATE TABLE t (id int)" })).toMatchObject({
     code: 3,
     err: expect.stringContaining("its setup has filled"),
   })

@@ -3,7 +3,6 @@
 import { fileURLToPath } from "node:url"
 import { stripVTControlCharacters } from "node:util"
 import { describe, expect, it } from "vitest"
-import { isThorough } from "../support/thorough/scale.ts"
 import { openPty } from "../tools/pty.ts"
 import { runCliInline } from "./run-cli.ts"
 
@@ -40,38 +39,41 @@ const start = (...args: readonly string[]) => {
 const [enter, end] = ["\r", "\u001b[F"]
 
 const register = ["register/storm", "--load", "demos/register.ts", "--jobs", "1"]
+/** The flawed design of the register, under a seed whose search finds the flaw early. */
+const lostWrite = [...register, "--design", "write=in-memory", "--seed", "5"]
+/** A built-in system needs no compiler, and this one has the shortest runs. */
+const table = ["table/storm", "--jobs", "1"]
 
 describe("shake --tui", () => {
-  if (isThorough)
-    it("shows a violation after more than 20 runs, and ends with the counterexample of the plain command", async () => {
-      const args = ["shake", "dynamo/storm", "--design", "tombstones=grace-period", "--seed", "2", "--jobs", "1"]
-      using screen = start(...args, "--tui")
-      const { at, ended } = screen
-      await at("SEARCHING", end)
-      const found = await at("VIOLATED", end)
-      const last = await at("COUNTEREXAMPLE", "q")
-      const plain = await plainly(...args)
-      expect(await ended).toEqual(plain)
-      const [, run, calls, faults] = /in run (\d+).* to (\d+) operations?, (\d+) faults?/.exec(plain.out) ?? []
-      expect(Number(run)).toBeGreaterThan(20)
-      expect(found).toContain(`Run ${run} uses`)
-      expect(found).toMatch(new RegExp(`│ [●○]{${Number(run) - 1}}✗ `))
-      expect(last).toMatch(new RegExp(`to ${calls} calls?, ${faults} faults?`))
-    })
+  it("shows a violation after more than 20 runs, and ends with the counterexample of the plain command", async () => {
+    const args = ["shake", ...register, "--design", "write=in-memory", "--seed", "1"]
+    using screen = start(...args, "--tui")
+    const { at, ended } = screen
+    await at("SEARCHING", end)
+    const found = await at("VIOLATED", end)
+    const last = await at("COUNTEREXAMPLE", "q")
+    const plain = await plainly(...args)
+    expect(await ended).toEqual(plain)
+    const [, run, calls, faults] = /in run (\d+).* to (\d+) operations?, (\d+) faults?/.exec(plain.out) ?? []
+    expect(Number(run)).toBeGreaterThan(20)
+    expect(found).toContain(`Run ${run} uses`)
+    expect(found).toMatch(new RegExp(`│ [●○]{${Number(run) - 1}}✗ `))
+    expect(last).toMatch(new RegExp(`to ${calls} calls?, ${faults} faults?`))
+  })
 
   it("shows a search that holds, with the evidence of the plain command", async () => {
-    const args = ["shake", ...register, "--runs", "30", "--verbose"]
+    const args = ["shake", ...table, "--runs", "30", "--verbose"]
     using screen = start(...args, "--tui")
     const { at, ended } = screen
     await at("SEARCHING", end)
     const last = await at("No invariant was violated in 30 runs.", "q")
     const plain = await plainly(...args)
     expect([plain.code, await ended]).toEqual([0, plain])
-    expect(last).toContain(` ${/(\d+) runs linearizable/.exec(plain.out)?.[1]} linearizable`)
+    expect(last).toContain(` ${/(\d+) runs lookups-are-quick/.exec(plain.out)?.[1]} lookups-are-quick`)
   })
 
-  it("opens the counterexample of a loaded system with enter, and prints the plain report afterwards", async () => {
-    const args = ["shake", ...register, "--design", "write=in-memory"]
+  it("opens the counterexample with enter, and prints the plain report afterwards", async () => {
+    const args = ["shake", ...table, "--design", "index=async"]
     using screen = start(...args, "--tui")
     const { at, ended } = screen
     await at("SEARCHING", enter)
@@ -82,8 +84,8 @@ describe("shake --tui", () => {
     expect([watched.code, watched]).toEqual([1, await plainly(...args)])
   })
 
-  it("prints the verdict of the fix that the user has played, after the report", async () => {
-    using screen = start("shake", ...register, "--design", "write=in-memory", "--tui")
+  it("prints the verdict of the fix that the user has played in a loaded system, after the report", async () => {
+    using screen = start("shake", ...lostWrite, "--tui")
     const { at, ended } = screen
     for (const heading of ["SEARCHING", "VIOLATED", "COUNTEREXAMPLE"]) await at(heading, enter)
     await at("space play", " ")
@@ -96,10 +98,10 @@ describe("shake --tui", () => {
   })
 
   it("shows an unknown verdict as unknown", async () => {
-    using screen = start("shake", ...register, "--runs", "2", "--tui")
+    using screen = start("shake", ...table, "--runs", "2", "--tui")
     const { at, ended } = screen
     await at("SEARCHING", end)
-    expect(await at("UNKNOWN", "q")).toContain("too few runs checked linearizable")
+    expect(await at("UNKNOWN", "q")).toContain("too few runs checked lookups-are-quick")
     expect((await ended).code).toBe(2)
   })
 
@@ -114,9 +116,9 @@ describe("shake --tui", () => {
   })
 
   it.each(["q", "\u0003"])("stops an unfinished search on %j, and does not report a pass", async (key) => {
-    using screen = start("shake", ...register, "--time", "1000s", "--tui")
+    using screen = start("shake", ...table, "--time", "1000s", "--tui")
     const { at, ended } = screen
-    await at("Run 2", key)
+    await at("│ ●", key)
     expect(await ended).toMatchObject({ code: 2, out: expect.stringContaining("interrupted") })
   })
 
@@ -156,8 +158,8 @@ describe("if drawing fails", () => {
 
   it.each([
     ["a run", "run replication/lost-write --tui", "x", "violated"],
-    ["a search that a run has started", "run replication/lost-write --tui", "s", "VIOLATED"],
-    ["shake --tui", "shake replication/storm --design ack=local --jobs 1 --tui", "", "VIOLATED"],
+    ["a search that a run has started", "run table/storm --design index=async --tui", "s", "VIOLATED"],
+    ["shake --tui", "shake table/storm --design index=async --jobs 1 --tui", "", "VIOLATED"],
   ])("in %s, the terminal is restored, and has the verdict and the token", async (_, command, key, text) => {
     using pty = openPty([process.execPath, "--import", failingAt(text), bin, ...command.split(" ")])
     await pty.until("q quit")

@@ -15,7 +15,6 @@ import {
 import { tmpdir } from "node:os"
 import { basename, join } from "node:path"
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest"
-import { isThorough } from "../support/thorough/scale.ts"
 import { openPty } from "../tools/pty.ts"
 
 const root = join(import.meta.dirname, "../..")
@@ -96,22 +95,26 @@ describe("an edit takes effect", () => {
     expect(stderr).toContain("compiling")
   })
 
-  if (isThorough)
-    it("in watch mode, and so does undoing it", async () => {
-      const vitest = [
-        join(root, "node_modules/vitest/vitest.mjs"),
-        "run",
-        "--config",
-        join(clone, "properties/vitest.config.ts"),
-      ]
-      using pty = openPty([process.execPath, ...vitest, "message-queue", "-t", "delivered twice", "--watch"])
-      await pty.until("PASS  Waiting for file changes")
-      const undo = plantBug()
-      await pty.until("FAIL  Tests failed")
-      undo()
-      await pty.until("PASS  Waiting for file changes")
-      expect(pty.output()).not.toContain("compiling")
-    })
+  it("in watch mode, and so does undoing it", async () => {
+    // Node loads the sources of this test, as it does those of every other, so Vite does not see the import.
+    const test = `import { expect, test } from "vitest"
+      import * as util from "#simulator/util"
+      test("it is unedited", () => expect(util).not.toHaveProperty("isEdited"))`
+    writeFileSync(join(clone, "properties/unedited.test.ts"), test)
+    const vitest = [
+      join(root, "node_modules/vitest/vitest.mjs"),
+      "run",
+      "--config",
+      join(clone, "properties/vitest.config.ts"),
+    ]
+    using pty = openPty([process.execPath, ...vitest, "unedited", "--watch"])
+    await pty.until("PASS  Waiting for file changes")
+    const undo = edit("src/simulator/util/index.ts", (text) => `${text}export const isEdited = true\n`)
+    await pty.until("FAIL  Tests failed")
+    undo()
+    await pty.until("PASS  Waiting for file changes")
+    expect(pty.output()).not.toContain("compiling")
+  })
 })
 
 it.each([

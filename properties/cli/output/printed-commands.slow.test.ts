@@ -8,7 +8,7 @@ import { replication } from "snowglobe/systems/replication"
 import { ring } from "snowglobe/systems/ring"
 import { afterAll, assert, expect, it } from "vitest"
 import { busy, unlisted } from "../../support/fixtures/forgetful.ts"
-import { runCliInline } from "../run-cli.ts"
+import { runCliInline, withoutReruns } from "../run-cli.ts"
 
 const folder = mkdtempSync(join(tmpdir(), "snowglobe-commands-"))
 afterAll(() => rmSync(folder, { recursive: true, force: true }))
@@ -23,6 +23,7 @@ const invariantOf = (report: string) => /^✗ (\S+)/m.exec(report)?.[1]
 
 /** The search must begin with the reported run, or it would shrink another one. */
 const expectShrinks = async (shake: readonly string[], replay: readonly string[], invariant: string) => {
+  using _ = withoutReruns()
   const corpus = mkdtempSync(join(folder, "corpus-"))
   await runCliInline(...replay, "--save", join(corpus, "run.json"))
   const args = shake.map((word) => (word === "DIR" ? corpus : word))

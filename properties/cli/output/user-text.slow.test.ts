@@ -1,6 +1,7 @@
 /** A user's names and values stay text: a real shell gets them back from every printed command, and a CI server finds no command in a log. */
-import { execFileSync } from "node:child_process"
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
+import { spawn } from "node:child_process"
+import { once } from "node:events"
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { pathToFileURL } from "node:url"
@@ -29,10 +30,21 @@ const texts = fc
   .array(fc.oneof({ weight: 3, arbitrary: fc.constantFrom(...special) }, fc.string({ unit: "grapheme", maxLength: 3 })))
   .map((parts) => parts.join(""))
 
+/** For each line of its input, it runs `script` in a new shell of that name. A start from this large process would cost 10× as much. */
+const launcher = spawn("sh", ["-c", 'while read shell; do "$shell" script >arguments </dev/null; echo $?; done'], {
+  cwd: folder,
+  stdio: ["pipe", "pipe", "inherit"],
+})
+// Windows has no shell, and skips these tests.
+launcher.on("error", () => {})
+afterAll(() => void launcher.stdin.end())
+
 /** The arguments that Snowglobe would get from a shell. A function stands in for the package manager. */
-const argumentsOf = (command: string, shell = "bash"): readonly string[] => {
-  const script = `npx() { shift; printf '%s\\0' "$@"; }; pnpm() { npx "$@"; }; ${command}`
-  return execFileSync(shell, ["-c", script], { cwd: folder, encoding: "utf8" }).split("\0").slice(0, -1)
+const argumentsOf = async (command: string, shell = "bash"): Promise<readonly string[]> => {
+  writeFileSync(join(folder, "script"), `npx() { shift; printf '%s\\0' "$@"; }; pnpm() { npx "$@"; }; ${command}`)
+  launcher.stdin.write(`${shell}\n`)
+  expect(String(await once(launcher.stdout, "data")), command).toBe("0\n")
+  return readFileSync(join(folder, "arguments"), "utf8").split("\0").slice(0, -1)
 }
 
 const commandsIn = (output: string): readonly string[] => output.match(/(?:npx|pnpm) snowglobe .*/g) ?? []
@@ -44,10 +56,10 @@ describe.runIf(process.platform !== "win32")("a shell gets the same arguments", 
     ["sh", texts.filter((text) => !text.endsWith("\n"))],
   ])("from any command in %s, also on a narrow terminal and with --ascii", (shell, words) =>
     fc.assert(
-      fc.property(fc.array(words, { maxLength: 4 }), (args) => {
+      fc.asyncProperty(fc.array(words, { maxLength: 4 }), async (args) => {
         const [line = ""] = asciiOnly([escapeControls(`replay  ${commandLine(["run", ...args])}`)])
         const [command = ""] = commandsIn(wrapOutput(line, 60))
-        expect(argumentsOf(command, shell)).toEqual(["run", ...args])
+        expect(await argumentsOf(command, shell)).toEqual(["run", ...args])
       }),
       { numRuns: runs(300) },
     ),
@@ -57,10 +69,10 @@ describe.runIf(process.platform !== "win32")("a shell gets the same arguments", 
     const [lesson] = lessons
     assert(lesson !== undefined)
     return fc.assert(
-      fc.property(texts, texts, texts, (name, target, file) => {
+      fc.asyncProperty(texts, texts, texts, async (name, target, file) => {
         const solution = `crash:${target}@1s`
         const command = withLoadFlags(submissionCommand({ ...lesson, name }, { solution }), [`./${file}`])
-        expect(argumentsOf(command)).toEqual(["lesson", name, "--faults", solution, "--load", `./${file}`])
+        expect(await argumentsOf(command)).toEqual(["lesson", name, "--faults", solution, "--load", `./${file}`])
       }),
     )
   })
@@ -88,7 +100,8 @@ it.runIf(process.platform !== "win32")(
           const { out, err } = await runCliInline(...args, "--load", file)
           const output = [...err, out].join("\n")
           expect(output).not.toMatch(/^\s*::error::|##\[/m)
-          const commands = commandsIn(output).map((command) => argumentsOf(command))
+          const commands: (readonly string[])[] = []
+          for (const command of commandsIn(output)) commands.push(await argumentsOf(command))
           for (const command of commands) expect(command.slice(-2), output).toEqual(["--load", file])
           return commands.map((command) => command.slice(0, -2))
         }

@@ -1,8 +1,9 @@
 /** A project with a Node service whose response is the product of 6 factors. Each factor reaches it in another way, and must be 1. */
 import { spawnSync } from "node:child_process"
-import { symlinkSync } from "node:fs"
+import { rmSync, symlinkSync } from "node:fs"
 import { join } from "node:path"
 import { fileURLToPath } from "node:url"
+import { onTestFinished, vi } from "vitest"
 import { awkwardFolder, writeFiles } from "../../support/folders.ts"
 
 export const bin = fileURLToPath(new URL("../../../src/bin/snowglobe", import.meta.url))
@@ -54,6 +55,22 @@ export const createProject = (): string => {
   const fastCheck = fileURLToPath(new URL("../../../node_modules/fast-check", import.meta.url))
   symlinkSync(fastCheck, join(folder, "node_modules/fast-check"))
   return folder
+}
+
+/** Continues the test in a copy of the project. Its files have new paths, so this process loads them again. */
+export const enterCopy = (
+  files: Readonly<Record<string, string>> = {},
+  env: Readonly<Record<string, string>> = {},
+): void => {
+  const [home, copy] = [process.cwd(), createProject()]
+  writeFiles(copy, files)
+  process.chdir(copy)
+  for (const [name, value] of Object.entries(env)) vi.stubEnv(name, value)
+  onTestFinished(() => {
+    vi.unstubAllEnvs()
+    process.chdir(home)
+    rmSync(copy, { recursive: true })
+  })
 }
 
 export const search = ["shake", "product", "--load", "system.ts"]
