@@ -1,13 +1,14 @@
 /** Each step of a chapter quotes its code, and its command ends as the step says. readme.slow.test.ts checks the generated parts. */
 import { assert, describe, expect, it } from "vitest"
-import { runCliInline } from "../cli/run-cli.ts"
+import { runCliInline, withoutReruns } from "../cli/run-cli.ts"
 import { read } from "../tools/docs/sections.ts"
 import { specifications } from "./specifications.fixtures.ts"
 
 /** The invariant that the report of a `run` or a `shake` is about. */
 const reportedBy = async (command: string): Promise<string | undefined> => {
   const args = command.split(" ")
-  // Shrinking keeps the invariant, and takes most of the time.
+  // Shrinking and the reruns of a report keep the invariant, and take most of the time.
+  using _ = withoutReruns()
   const { code, out } = await runCliInline(...args, ...(args[0] === "shake" ? ["--shrink", "0", "--jobs", "1"] : []))
   expect(code).toBe(1)
   return /^✗ (\S+)/m.exec(out)?.[1]
