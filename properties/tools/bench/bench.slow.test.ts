@@ -8,6 +8,7 @@ import { fileURLToPath } from "node:url"
 import * as fc from "fast-check"
 import { describe, expect, it, onTestFinished, vi } from "vitest"
 import { topics } from "#systems"
+import { withoutReruns } from "../../cli/run-cli.ts"
 import { writeFiles } from "../../support/folders.ts"
 import { isThorough } from "../../support/thorough/scale.ts"
 import { callsOnBareEffect, rawHeap, ringOnBareEffect, sleepersOnBareEffect } from "./baselines.ts"
@@ -23,19 +24,8 @@ import {
   sleepersOnKernel,
   sleepersOnTestClock,
 } from "./kernel.ts"
-import { type Effort, median, medianRatio, sideBySide, type Workload } from "./measure.ts"
+import { median, medianRatio, minimalEffort, sideBySide, type Workload } from "./measure.ts"
 import { formatTable } from "./table.ts"
-
-/** Enough to execute every workload, and too little for meaningful times. */
-const minimal: Effort = {
-  rounds: 1,
-  roundMillis: 0,
-  warmMillis: 0,
-  runs: 1,
-  warmPasses: 0,
-  periodMillis: 200,
-  commandShare: 0.01,
-}
 
 /** Workloads that can run any number of operations. Each counts its operations and throws on a mismatch. */
 const exact: readonly Workload[] = [
@@ -92,7 +82,7 @@ describe("a measurement", () => {
         return size
       },
     })
-    const rounds = await sideBySide([workload("a"), workload("b")], { ...minimal, rounds: 3 })
+    const rounds = await sideBySide([workload("a"), workload("b")], { ...minimalEffort, rounds: 3 })
     expect(rounds.map(({ length }) => length)).toEqual([3, 3])
     expect(order.slice(-6)).toEqual(["a", "b", "a", "b", "a", "b"])
   })
@@ -104,14 +94,15 @@ describe("a measurement", () => {
   })
 })
 
-// The groups express and redis install packages, and grading and growth take a minute each.
-const omitted = ["express", "redis", ...(isThorough ? [] : ["grading", "growth"])]
+// The groups express and redis install packages.
+const omitted = ["express", "redis"]
 it.each(Object.entries(groups).filter(([name]) => !omitted.includes(name)))(
   "the group %s shows its progress, and ends with a number in every cell",
   async (name, group) => {
     const progress = vi.spyOn(console, "error").mockReturnValue()
     onTestFinished(() => progress.mockRestore())
-    const { rows } = await group(minimal)
+    using _ = isThorough ? undefined : withoutReruns()
+    const { rows } = await group({ ...minimalEffort, comparesSizes: isThorough })
     expect(progress).toHaveBeenCalledWith(expect.stringMatching(/^measuring 1\//))
     if (name === "commands") expect(rows.map(({ ratio }) => ratio)).toEqual([undefined, undefined])
     else if (name === "nodes") expect(rows.map(({ ratio }) => ratio?.limit)).toEqual([undefined, 12])
@@ -179,7 +170,7 @@ describe("the command", () => {
   })
 
   it("prints the selected group as JSON", () => {
-    const { groups } = JSON.parse(bench("--json", "--only", "timers").stdout)
+    const { groups } = JSON.parse(bench("--json", "--quick", "--only", "timers").stdout)
     expect(groups).toEqual({ timers: expect.objectContaining({ unit: "ns" }) })
   })
 })

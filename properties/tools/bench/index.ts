@@ -1,6 +1,6 @@
 /**
- * `npm run bench [-- --json] [--only GROUP]...` runs the benchmarks, and prints a table for each group. Progress goes to standard error.
- * `--against COMMIT` compares the searches with those of that commit instead.
+ * `npm run bench [-- --json] [--quick] [--only GROUP]...` runs the benchmarks, and prints a table for each group. Progress goes to standard error.
+ * `--against COMMIT` compares the searches with those of that commit instead. `--quick` only shows that the workloads run, and its times mean nothing.
  *
  * A ratio over its limit is marked, but it is not an error, because a busy machine can cause it. A workload throws only if it does not
  * do the work that it reports.
@@ -10,7 +10,6 @@ import { availableParallelism, cpus } from "node:os"
 import { fileURLToPath } from "node:url"
 import { parseArguments, usageError } from "../arguments.ts"
 import { checkOut, drift, usualSearches } from "./drift.ts"
-import { groups } from "./groups.ts"
 import { formatTable, type Table } from "./table.ts"
 
 /**
@@ -19,7 +18,8 @@ import { formatTable, type Table } from "./table.ts"
  */
 const measure = (group: string): Table => {
   const script = fileURLToPath(new URL("group.ts", import.meta.url))
-  const { status, stdout } = spawnSync(process.execPath, [...process.execArgv, "--single-threaded", script, group], {
+  const args = [...process.execArgv, "--single-threaded", script, group, ...(quick ? ["--quick"] : [])]
+  const { status, stdout } = spawnSync(process.execPath, args, {
     encoding: "utf8",
     stdio: ["ignore", "pipe", "inherit"],
   })
@@ -33,13 +33,20 @@ const measureAgainst = (commit: string): Table => {
   return status === 0 ? drift(checkOut(stdout.trim()), usualSearches, 3) : usageError(`there is no commit "${commit}"`)
 }
 
-const names = Object.keys(groups)
-const { json, only, against } = parseArguments({
-  options: { json: { type: "boolean" }, only: { type: "string", multiple: true }, against: { type: "string" } },
+const { json, quick, only, against } = parseArguments({
+  options: {
+    json: { type: "boolean" },
+    quick: { type: "boolean" },
+    only: { type: "string", multiple: true },
+    against: { type: "string" },
+  },
 }).values
+if (against !== undefined && (only !== undefined || quick))
+  usageError(`--against has its own searches; remove ${quick ? "--quick" : "--only"}`)
+// The groups load all of Snowglobe.
+const names = against === undefined ? Object.keys((await import("./groups.ts")).groups) : []
 const unknown = only?.find((each) => !names.includes(each))
 if (unknown !== undefined) usageError(`there is no group "${unknown}"; --only takes one of ${names.join(", ")}`)
-if (against !== undefined && only !== undefined) usageError("--against has its own searches; remove --only")
 
 const selected = against === undefined ? (only ?? names) : [against]
 const tableOf = against === undefined ? measure : measureAgainst

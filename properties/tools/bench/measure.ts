@@ -26,6 +26,31 @@ export interface Effort {
   readonly periodMillis: number
   /** The share of its usual runs that a whole command makes. */
   readonly commandShare: number
+  /** Whether the group `growth` runs a job at both of its sizes. Otherwise it runs the small one once. */
+  readonly comparesSizes: boolean
+}
+
+export const fullEffort: Effort = {
+  rounds: 7,
+  roundMillis: 150,
+  warmMillis: 1200,
+  runs: 25,
+  warmPasses: 6,
+  periodMillis: 60_000,
+  commandShare: 1,
+  comparesSizes: true,
+}
+
+/** Enough to execute every workload, and too little for meaningful times. */
+export const minimalEffort: Effort = {
+  rounds: 1,
+  roundMillis: 0,
+  warmMillis: 0,
+  runs: 1,
+  warmPasses: 0,
+  periodMillis: 200,
+  commandShare: 0.01,
+  comparesSizes: false,
 }
 
 /** Nanoseconds per operation, for each round. */
