@@ -63,6 +63,9 @@ it("no file in src is used only by tests or tools", () => {
     bin.snowglobe,
     ...entryPoints.map(({ file }) => file),
     ...(named.join().match(/src\/[\w/-]+\.c?[jt]s\b/g) ?? []),
+    // The bundler of pages starts from these sources.
+    "src/web/page/index.ts",
+    "src/web/page/node-shims.ts",
   ]
   const sources = Object.fromEntries([bin.snowglobe, ...files].map((file) => [file, read(file)]))
   expect(files.length).toBeGreaterThan(60)
