@@ -6,6 +6,7 @@ import { ThemeContext } from "../../src/ui/hooks/use-theme.ts"
 import type { ColourLevel, Palette } from "../../src/ui/terminal/ansi.ts"
 import { Canvas, columnsOf, type Size } from "../../src/ui/terminal/canvas.ts"
 import { type Attribute, backgroundOf, has, on, style, tokenOf } from "../../src/ui/terminal/theme.ts"
+import { withSharedCaches } from "./ink-caches.ts"
 
 // Ink styles text with chalk, which emits nothing unless stdout is a terminal.
 chalk.level = 3
@@ -34,7 +35,7 @@ export const canvasOf = <Props extends object>(
   const canvas = Canvas.withColours(width, height, level)
   const element = createElement(Box, { flexDirection: "column" }, createElement(component, props))
   const root = createElement(ThemeContext, { value: { ...numbered, level } }, element)
-  const lines = renderToString(root, { columns: width }).split("\n")
+  const lines = withSharedCaches(() => renderToString(root, { columns: width })).split("\n")
   if (lines.length > height) throw new Error(`The frame has ${lines.length} rows instead of ${height}.`)
   for (const [y, line] of lines.entries()) {
     const active = new Map<number, number>()
