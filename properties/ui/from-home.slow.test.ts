@@ -131,20 +131,6 @@ describe("a large terminal", () => {
     expect(textOf(openScenario("cluster/first-minute"), 200, 55)).not.toMatch(panels)
     expect(screenOf(fromHome(["a", "enter", "space"]), 200, 70)).not.toMatch(panels)
   })
-
-  it("shows the first minute's search by region and with the names of its board, as a small one does", () => {
-    const navigator = fromHome(["s", "enter", "space", "s", "end"])
-    for (const key of ["space", "end"]) {
-      navigator.press(key)
-      for (const screen of [screenOf(navigator), screenOf(navigator, 200, 55)]) {
-        if (screen.includes("COUNTEREXAMPLE"))
-          expect(screen).toMatch(/│ (us|eu)-\w+ .*│ (New York|Los Angeles|London) /s)
-        else expect(screen).toMatch(/│ us-east .*│ us-west .*│ eu-west .*│ New York /s)
-        expect(screen).not.toMatch(/\b(s\d[abc]|(c|g|b|p|m|ns)\d)\b/)
-      }
-    }
-    expect(screenOf(navigator, 200, 55)).toMatch(/A customer in [A-Z].* s\d in \w+-\w+ becomes primary/)
-  })
 })
 
 it.each([..."s0123456a"])(

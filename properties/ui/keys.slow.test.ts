@@ -303,13 +303,15 @@ describe("the talk", () => {
 
   const timeOf = ({ screen }: User) => Number(/[‖▸] ([\d.]+) s/.exec(screen)?.[1] ?? expect.fail(screen))
 
-  it.each(["space", "h"])("plays on after the speaker's own fault, a pause and %s", (key) => {
-    const user = inRunOfTalk().does("down x 2s space")
-    const pausedAt = timeOf(user)
-    expect(user.keyBar).toMatch(/space play .*n next slide/)
-    expect(timeOf(user.does("1s"))).toBe(pausedAt)
-    expect(timeOf(user.does(`${key} 2s`))).toBeGreaterThan(pausedAt)
-    expect(user.screen).toMatch(/cluster\/region-lost.*space pause/s)
+  it("plays on after the speaker's own fault, a pause, and space or h", () => {
+    const user = inRunOfTalk().does("down x 2s")
+    for (const key of ["space", "h"]) {
+      const pausedAt = timeOf(user.does("space"))
+      expect(user.keyBar).toMatch(/space play .*n next slide/)
+      expect(timeOf(user.does("1s"))).toBe(pausedAt)
+      expect(timeOf(user.does(`${key} 2s`)), key).toBeGreaterThan(pausedAt)
+      expect(user.screen).toMatch(/cluster\/region-lost.*space pause/s)
+    }
   })
 
   it.each(["n", "pagedown"])("leaves a run with the speaker's fault on %s", (key) => {

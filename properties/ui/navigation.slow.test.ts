@@ -27,8 +27,8 @@ const press = (navigator: Navigator, ...keys: readonly string[]): Navigator => {
   return navigator
 }
 
-const textOf = (navigator: Navigator): string =>
-  canvasOf(TopScreen, { scene: navigator.scene(), width: 80, height: 24 }).toString()
+const textOf = (navigator: Navigator, width = 80, height = 24): string =>
+  canvasOf(TopScreen, { scene: navigator.scene(), width, height }).toString()
 const keyBarOf = (navigator: Navigator) => textOf(navigator).split("\n").at(-1)
 const runOf = ({ top }: Navigator): Controller => (top?._tag === "run" ? top.model : expect.fail("No run is open."))
 const rowOf = ({ home }: Navigator): HomeRow =>
@@ -231,14 +231,25 @@ describe("the end", () => {
     expect(textOf(press(navigator, "escape"))).toMatch(/Press Esc for all systems and lessons.*esc home/s)
   })
 
+  /** A small and a large terminal both show a search of the cluster by region, and with the names of its board. */
+  const expectLanes = (navigator: Navigator, lanes: RegExp): void => {
+    for (const screen of [textOf(navigator), textOf(navigator, 200, 55)]) {
+      expect(screen).toMatch(lanes)
+      expect(screen).not.toMatch(/\b(s\d[abc]|(c|g|b|p|m|ns)\d)\b/)
+    }
+  }
+
   it("of the first minute is a search that finds a lost order without the user's fault, and points to the home screen", () => {
     const navigator = open(toRun("cluster/first-minute"), { search: searchAtOnce })
     for (const key of ["space", "x", "enter"]) settle(runOf(press(navigator, key)))
     expect(textOf(press(navigator, "s"))).toContain("SEARCHING  cluster/first-minute")
     expect(textOf(press(navigator, "enter"))).toContain("✗ confirmed-orders-survive")
+    expectLanes(navigator, /│ us-east .*│ us-west .*│ eu-west .*│ New York /s)
     const found = textOf(press(navigator, "enter"))
     expect(found).toContain("COUNTEREXAMPLE")
     expect(found.match(/^│ [a-z-]+ .*region outage/gm), "a region has one lane").toHaveLength(1)
+    expectLanes(navigator, /│ (us|eu)-\w+ .*│ (New York|Los Angeles|London) /s)
+    expect(textOf(navigator, 200, 55)).toMatch(/A customer in [A-Z].* s\d in \w+-\w+ becomes primary/)
     settle(runOf(press(navigator, "enter")))
     expect(textOf(navigator)).toMatch(/1 order confirmed = .*1 lost.*✗.*is lost/s)
     expect(textOf(navigator)).toContain("Press Enter to replay the same fault")
@@ -247,6 +258,12 @@ describe("the end", () => {
     expect(textOf(navigator)).toMatch(/Press Esc for all systems and lessons.*esc home/s)
     expect(textOf(press(navigator, "escape"))).toMatch(/▸s Start here.*Invariants.*Shrinking/s)
   })
+})
+
+it("the first minute offers its search before any fault too", () => {
+  const { top } = press(open("lessons"), "s", "enter", "space", "s")
+  const { scenario, design } = top?._tag === "search" ? top.model.search : expect.fail("No search is open.")
+  expect([scenario.name, design]).toEqual(["cluster/first-minute", {}])
 })
 
 describe("the opening", () => {

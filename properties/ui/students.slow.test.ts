@@ -1,17 +1,21 @@
 /** What a student finds after leaving a lesson, and whether the picture of a wrong fix agrees with its text. */
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { type LessonProgress, lessons, noProgress } from "#lessons"
+import { type Lesson, type LessonProgress, LessonRunner, lessons, letterOf, noProgress } from "#lessons"
+import type { Interruptible } from "#simulator/util"
+import { scenarios } from "#systems"
+import type { NavigatorOptions } from "../../src/ui/navigator.ts"
 import { runs } from "../support/thorough/scale.ts"
 import { lessonNamed, toLesson, User } from "./user.ts"
 
 /** Opens a lesson with some progress. `saved` gets every later state of it. */
-const resume = (name: string, progress: Partial<LessonProgress> = {}) => {
+const resume = (name: string, progress: Partial<LessonProgress> = {}, more: Partial<NavigatorOptions> = {}) => {
   const saved = [{ ...noProgress, ...progress }]
   const user = new User(toLesson(name), {
     lessons: [lessonNamed(name)],
     notesOf: () => saved.at(-1) ?? expect.fail(),
     keep: (_, notes) => void saved.push(notes),
+    ...more,
   })
   return { user, saved }
 }
@@ -53,6 +57,15 @@ it("a grade does not repeat the answer as its measurement", () => {
   expect(resume("quorums").user.does("space a wait").screen).toContain("The answer is: the old value. The reason")
 })
 
+/** Prefetches no run of a question, and the trials of only one fix. */
+const runnerOfFix = (letter: string): LessonRunner =>
+  new (class extends LessonRunner {
+    override prefetch(lesson: Lesson): Interruptible<void> {
+      const repairs = lesson.repairs.filter((_, nth) => letterOf(nth) === letter)
+      return super.prefetch({ ...lesson, questions: [], repairs })
+    }
+  })(scenarios)
+
 it.each([
   [3, "c", "marks the torn entry", /1 safe for now \+ 1 at risk.*n2 [^\n]*✗ torn/s],
   [8, "c", "has the ratio of the keys on the board", /52 keys.*owns 2\.2× its/s],
@@ -61,7 +74,8 @@ it.each([
   [22, "a", "ends its chart with the run", /\n +0 s .* 20 s *\n/],
 ])("lesson %i, after the keys %s, %s", (number, keys, _, expected) => {
   const { name } = lessons[number - 1] ?? expect.fail()
-  expect(resume(name, { next: "repair it" }).user.does(`${keys} wait`).screen).toMatch(expected)
+  const { user } = resume(name, { next: "repair it" }, { runner: runnerOfFix(keys.charAt(0)) })
+  expect(user.does(`${keys} wait`).screen).toMatch(expected)
 })
 
 describe("a challenge", () => {

@@ -59,13 +59,15 @@ describe("messages", () => {
 
   it.each([...systems, "cluster"])("have a dot in a paused frame of %s only while they are in flight", (system) => {
     const controller = press(openQuiet(system, "latency:*->*=20ms@400+60s,loss:*->*=5%@400+60s"), "t")
-    let seen = 0
+    const ended = new Set<number>()
+    let [seen, read] = [0, 0]
     for (let frame = 0; frame < 60; frame++) {
       controller.frame(frameMillis)
       const dots = dotsIn(inTerminal(press(controller, "space")))
-      const ended = new Set<number>()
-      for (const { kind, n } of controller.session.run.trace)
+      for (const { trace } = controller.session.run; read < trace.length; read++) {
+        const { kind, n } = trace.entry(read)
         if (kind === Kind.deliver || kind === Kind.drop) ended.add(n)
+      }
       expect(dots.filter(({ id }) => ended.has(id))).toEqual([])
       seen += dots.length
       press(controller, "space")

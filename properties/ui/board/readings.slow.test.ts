@@ -8,7 +8,7 @@ import { runs, seed } from "../../support/thorough/scale.ts"
 import { faults, withoutStacks } from "../../systems/play.ts"
 import { expectTrueCaption } from "./caption-checks.ts"
 import { designsOf, improvised, runUpTo } from "./frames.ts"
-import { frameOf, readings, type Seen, zoomReadings } from "./readings.ts"
+import { frameOf, Past, readings, zoomReadings } from "./readings.ts"
 
 withoutStacks()
 
@@ -25,7 +25,8 @@ const expectTrueBoards = (scenario: Scenario, input: Input): void => {
     ...whole.zooms.map(({ column }, nth) => ({ board: whole.zoom(nth) ?? whole, read: zoomReadings[column] })),
   ]
   const nameOf = (node: number) => run.nodeInfos[node]?.id ?? ""
-  const past: Seen[] = []
+  const past = new Past()
+  const { entries } = past
   /** Checks the captions of the present moment. Of those that differ only in numbers above 9, it takes the first. */
   const checked = new Set<string>()
   const checkCaptions = (now: number) => {
@@ -38,11 +39,11 @@ const expectTrueBoards = (scenario: Scenario, input: Input): void => {
   }
   for (let nth = 1; nth <= frames; nth++) {
     const { at } = run.trace.entry(Math.floor((nth * run.trace.length) / frames) - 1)
-    for (const end = run.trace.since(at + 1); past.length < end; ) {
-      const entry = run.trace.entry(past.length)
-      past.push({ ...entry, node: nameOf(entry.node), peer: nameOf(entry.peer) })
+    for (const end = run.trace.since(at + 1); entries.length < end; ) {
+      const entry = run.trace.entry(entries.length)
+      past.add({ ...entry, node: nameOf(entry.node), peer: nameOf(entry.peer) })
       for (const { board } of boards) board.see(entry)
-      if (past.length === end || run.trace.entry(past.length).at > entry.at) checkCaptions(entry.at)
+      if (entries.length === end || run.trace.entry(entries.length).at > entry.at) checkCaptions(entry.at)
     }
     for (const { board, read } of boards) {
       const frame = frameOf(board, past, run.setup)
