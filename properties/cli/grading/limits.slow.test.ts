@@ -1,5 +1,5 @@
 /** Only an answer's own behaviour ends its check, and no process outlives the check. */
-import { spawn, spawnSync } from "node:child_process"
+import { spawn } from "node:child_process"
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
@@ -7,6 +7,7 @@ import { setTimeout } from "node:timers/promises"
 import { fileURLToPath } from "node:url"
 import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest"
 import { eventually } from "../../support/eventually.ts"
+import { processes } from "../../support/processes.ts"
 import { read } from "../../tools/docs/sections.ts"
 import { allowFastClock } from "../fast-clock.ts"
 import { runCli } from "../run-cli.ts"
@@ -59,13 +60,9 @@ const exerciseWith = (topLevel: string, body = "") => {
   }
 }
 
-const stateOf = (pid: number): string =>
-  spawnSync("ps", ["-o", "stat=", "-p", String(pid)], { encoding: "utf8" }).stdout.trim()
+const runningOf = (pids: readonly number[]) => processes().filter(({ pid }) => pids.includes(pid))
 
-/** A zombie has ended, and only waits for the system to notice. */
-const isRunning = (pid: number): boolean => /^[^Z]/.test(stateOf(pid))
-
-const allEnd = (pids: readonly number[]) => eventually(() => expect(pids.filter(isRunning)).toEqual([]))
+const allEnd = (pids: readonly number[]) => eventually(() => expect(runningOf(pids)).toEqual([]))
 
 it("a right answer passes although its worker gets no CPU for longer than the limits", async () => {
   const { check, nthPid, openGate, pids } = exerciseWith("awaitGate()")
@@ -160,7 +157,7 @@ it("a worker that loops and its children stop with the command, and end when it 
   const command = spawn(process.execPath, [...args, "--watchdog", "1h", "--time", "1h"], { stdio: "ignore" })
   onTestFinished(() => void command.kill("SIGKILL"))
   await nthPid(2)
-  const stopped = () => [command.pid ?? 0, ...pids()].filter((pid) => stateOf(pid).startsWith("T"))
+  const stopped = () => runningOf([command.pid ?? 0, ...pids()]).filter(({ state }) => state === "T")
   command.kill("SIGTSTP")
   await eventually(() => expect(stopped()).toHaveLength(4))
   command.kill("SIGCONT")

@@ -1,6 +1,6 @@
 /** No real server, script or temporary folder outlives its command, whichever of their processes gets a signal. */
 
-import { execFileSync, spawn } from "node:child_process"
+import { spawn } from "node:child_process"
 import { once } from "node:events"
 import { chmodSync, globSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
@@ -12,19 +12,9 @@ import { findRedis } from "../../../src/platform/redis/server.ts"
 import { signal } from "../../../src/platform/server/supervisor.ts"
 import { eventually } from "../../support/eventually.ts"
 import { nodeFlags } from "../../support/node-flags.ts"
+import { processes } from "../../support/processes.ts"
 
 const fixture = join(import.meta.dirname, "../../support/fixtures/servers.ts")
-
-/** All processes that have not ended. */
-const processes = () =>
-  execFileSync("ps", ["-A", "-ww", "-o", "pid=,ppid=,pgid=,stat=,args="], { encoding: "utf8" })
-    .split("\n")
-    .flatMap((line) => {
-      const [, pid, parent, group, state = "Z", command = ""] = /^ *(\d+) +(\d+) +(\d+) (\S+) +(.*)/.exec(line) ?? []
-      return state.startsWith("Z")
-        ? []
-        : { pid: Number(pid), parent: Number(parent), group: Number(group), state, command }
-    })
 
 /** Starts the fixture, and finds the processes that it has started. */
 const start = async (server: string, then: "block" | "idle" | "finished" | "search") => {
@@ -82,7 +72,7 @@ describe.each([
       ),
     )
     if (server === "postgres" && then === "block")
-      await eventually(() => expect(started().map(({ state }) => state[0])).toContain("T"))
+      await eventually(() => expect(started().map(({ state }) => state)).toContain("T"))
     for (const victim of victims) process.kill(victim === "supervisor's group" ? -pids.supervisor : pids[victim], name)
     // The folder goes last, and is much cheaper to poll than the processes.
     await eventually(() => expect(readdirSync(folder)).toEqual([]))
