@@ -101,26 +101,27 @@ describe.skipIf(bin === "")("a setup function beside a real database", () => {
   ])("whose URL ends in %j", (query) => {
     const writeEnv = (more = "") => writeFiles(project, { ".env": `DATABASE_URL="${real}${query}"\n${more}` })
 
-    it.each(['psql -XAt "$DATABASE_URL" -c', "node pg.mjs", "node postgres.mjs"])(
-      "can only read with %s, however a script loads the file",
-      async (tool) => {
-        writeEnv("PGOPTIONS=--jit=off\nNODE_OPTIONS=--no-warnings\n")
-        const loaders = [`set -a; . '${project}/.env'`, "export $(grep URL .env | xargs); unset PGOPTIONS"]
-        await inSetup(() => {
-          for (const load of loaders) {
-            expect(() => shell(`${load}; ${tool} "$1"`, drop)).toThrow(refusal)
-            expect(shell(`${load}; ${tool} "$1"`, "TABLE orders")).toBe("book\n")
-          }
-        })
-      },
-    )
+    it("can only read with each tool, however a script loads the file", async () => {
+      writeEnv("PGOPTIONS=--jit=off\nNODE_OPTIONS=--no-warnings\n")
+      const loaders = [`set -a; . '${project}/.env'`, "export $(grep URL .env | xargs); unset PGOPTIONS"]
+      const commands = ['psql -XAt "$DATABASE_URL" -c', "node pg.mjs", "node postgres.mjs"]
+      const scripts = commands.flatMap((command) => loaders.map((load) => `${load}; ${command} "$1"`))
+      await inSetup(() => {
+        for (const script of scripts) {
+          expect(() => shell(script, drop), script).toThrow(refusal)
+          expect(shell(script, "TABLE orders"), script).toBe("book\n")
+        }
+      })
+    })
 
-    it.each(Object.entries(drivers))("can only read with %s in the function itself", async (_, run) => {
+    it("can only read with each driver in the function itself", async () => {
       writeEnv()
       await inSetup(async () => {
         const { DATABASE_URL = "" } = parse(readFileSync(join(project, ".env")))
-        await expect(run(DATABASE_URL, drop)).rejects.toThrow(refusal)
-        expect(await run(DATABASE_URL, "TABLE orders")).toBe("book")
+        for (const [name, run] of Object.entries(drivers)) {
+          await expect(run(DATABASE_URL, drop), name).rejects.toThrow(refusal)
+          expect(await run(DATABASE_URL, "TABLE orders"), name).toBe("book")
+        }
       })
     })
 
@@ -151,23 +152,26 @@ describe.skipIf(bin === "")("a setup function beside a real database", () => {
     )
   })
 
-  it.each([
-    `BEGIN READ WRITE; ${drop}; COMMIT`,
-    "START TRANSACTION ISOLATION LEVEL SERIALIZABLE, READ\nWRITE; DELETE FROM orders; COMMIT",
-    "SET default_transaction_read_only = off; COMMIT; TRUNCATE orders",
-    "SELECT set_config('default_transaction_read_only', 'off', false); COMMIT; CREATE TABLE open.added ()",
-  ])("cannot write with %j, which lifts the setting", async (sql) => {
+  it("cannot write with a statement that lifts the setting", async () => {
+    const statements = [
+      `BEGIN READ WRITE; ${drop}; COMMIT`,
+      "START TRANSACTION ISOLATION LEVEL SERIALIZABLE, READ\nWRITE; DELETE FROM orders; COMMIT",
+      "SET default_transaction_read_only = off; COMMIT; TRUNCATE orders",
+      "SELECT set_config('default_transaction_read_only', 'off', false); COMMIT; CREATE TABLE open.added ()",
+    ]
     psql(real, "CREATE SCHEMA open; GRANT ALL ON SCHEMA open TO PUBLIC")
     onTestFinished(() => void psql(real, "DROP SCHEMA open CASCADE"))
     writeFiles(project, { ".env": `DATABASE_URL=${real}` })
     errorOutput()
     const commands = ['psql "$DATABASE_URL" -c', `${bin}/psql "$DATABASE_URL" -c`, "node pg.mjs", "node postgres.mjs"]
     await inSetup(async () => {
-      for (const command of commands)
-        expect(() => shell(`set -a; . ./.env; ${command} "$1"`, sql)).toThrow(
-          /must be owner|permission denied|pg_global|can write was closed/,
-        )
-      for (const run of Object.values(drivers)) await expect(run(real, sql)).rejects.toThrow()
+      for (const sql of statements) {
+        for (const command of commands)
+          expect(() => shell(`set -a; . ./.env; ${command} "$1"`, sql), `${command} ${sql}`).toThrow(
+            /must be owner|permission denied|pg_global|can write was closed/,
+          )
+        for (const run of Object.values(drivers)) await expect(run(real, sql), sql).rejects.toThrow()
+      }
     })
     expect(psql(real, "SELECT to_regclass('open.added')")).toBe("")
   })
