@@ -23,7 +23,6 @@ const invariantOf = (report: string) => /^✗ (\S+)/m.exec(report)?.[1]
 
 /** The search must begin with the reported run, or it would shrink another one. */
 const expectShrinks = async (shake: readonly string[], replay: readonly string[], invariant: string) => {
-  using _ = withoutReruns()
   const corpus = mkdtempSync(join(folder, "corpus-"))
   await runCliInline(...replay, "--save", join(corpus, "run.json"))
   const args = shake.map((word) => (word === "DIR" ? corpus : word))
@@ -64,8 +63,10 @@ it.each([
   ],
   ["a loaded scenario", `run forgetful/busy --faults crash:server@1s+100 ${limited.join(" ")}`, true],
   ["a fault that no search generates", `run forgetful/busy --faults crash:server@1s+3s ${limited.join(" ")}`, false],
-])("the report of %s has working commands", async (_, line, canShrink) => {
+])("the report of %s has working commands", async (_name, line, canShrink) => {
   const { out } = await runCliInline(...line.split(" "))
+  // The commands report the same run again.
+  using _ = withoutReruns()
   expect((await runCommandsOf(out)).includes("shake")).toBe(canShrink)
 })
 
@@ -86,7 +87,9 @@ it("a failed property has a command whose report has working commands", async ()
   const failure = await fc.assert(property, { seed: 1, endOnFailure: true }).catch((error: Error) => error.cause)
   const [watch] = commandsIn(`${failure}`)
   assert(watch !== undefined, `${failure}`)
-  expect(await runCommandsOf((await runCliInline(...watch)).out)).toContain("replay")
+  const { out } = await runCliInline(...watch)
+  using _ = withoutReruns()
+  expect(await runCommandsOf(out)).toContain("replay")
 })
 
 it("a failure of `holds` in a scenario that only its test knows has working commands", async () => {
