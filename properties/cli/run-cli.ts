@@ -47,7 +47,10 @@ export const runCliInline = (...args: readonly string[]) =>
   capture(Effect.provideService(invoke(args), StartWorker, startInlineWorker))
 export const runCliInlineJson = async (...args: readonly string[]) => withJson(await runCliInline(...args, "--json"))
 
-/** With `using`, reports have no reruns until the end of the block, as under a debugger. Their verdict and their commands stay. */
+/**
+ * With `using`, reports have no reruns until the end of the block, as under a debugger. Use it only for an unedited system without Node
+ * programs, because `replay` then also omits the search after an edit, and no call waits for a program to start.
+ */
 export const withoutReruns = (): Disposable => vi.spyOn(inspector, "url").mockReturnValue("a debugger's")
 
 /** Sets the wall-clock durations in JSON output to 0, so that outputs can be compared. */

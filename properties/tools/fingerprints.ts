@@ -60,8 +60,9 @@ const designFingerprints = (storm: Scenario): readonly string[] => {
 }
 
 if (process.argv[1] === import.meta.filename) {
-  keepNativeLookups()
   const isPrinted = process.argv.includes("--print")
+  // The file is written with native lookups. The test that prints them shows that the sandbox's own change no built-in system.
+  if (!isPrinted) keepNativeLookups()
   const isStorm = ({ name }: Scenario) => name.endsWith("/storm")
   const selected = isPrinted && process.argv.includes("--storms") ? scenarios.filter(isStorm) : scenarios
   const systems = process.argv.slice(2).filter((argument) => !argument.startsWith("--"))

@@ -3,7 +3,7 @@
 import { mkdtempSync, readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { pathToFileURL } from "node:url"
-import { afterEach, assert, beforeAll, describe, expect, it, onTestFinished } from "vitest"
+import { assert, beforeAll, describe, expect, it, onTestFinished } from "vitest"
 import { LessonRunner, lessons, textHashesOf } from "#lessons"
 import { scenarios } from "#systems"
 import { runCliInline } from "../cli/run-cli.ts"
@@ -104,79 +104,66 @@ describe.skipIf(chromium === undefined)("the page of a lesson", () => {
       return document.elementFromPoint(x + 20, y + 20)?.closest("button") === each
     }).length)`)
 
-  // Most of the cost of a page is its start, so these tests are the steps of one session.
-  describe("for one student", { shuffle: false }, () => {
-    let page: Page
-    beforeAll(async () => {
-      page = await browser.openForSuite(file, true)
-      await untilPanel(page, /Introduction/)
-      return page.close
-    })
-    afterEach(() => expect(page.problems()).toEqual([]))
+  // Most of the cost of a page is its start, so one session has all of these cases.
+  it("copes with a student who leaves the script at each step", async () => {
+    const page = await open()
 
-    it("takes no answer from a double tap, or from a tap on an option alone", async () => {
-      expect(await hitsAfter(page, "space")).toBe(0)
-      await page.tap(buttonOf("b"))
-      expect(await saved(page)).not.toHaveProperty("progress.answers")
-      await click(page, ["a", /In this run, the answer/])
-    })
+    // The page takes no answer from a double tap, or from a tap on an option alone.
+    expect(await hitsAfter(page, "space")).toBe(0)
+    await page.tap(buttonOf("b"))
+    expect(await saved(page)).not.toHaveProperty("progress.answers")
+    await click(page, ["a", /In this run, the answer/])
 
-    it("has a command for the run in which a wrong answer is right", async () => {
-      const digestOf = `${byId("replay")}.dataset.digest`
-      await page.until(`${digestOf} !== undefined`)
-      const before = await page.evaluate(digestOf)
-      await click(page, ["y", /This is another run/])
-      await page.until(`${digestOf} !== "${before}"`)
-      const command = String(await page.evaluate(`${byId("replay")}.textContent`))
-      expect(command).toMatch(/^npx snowglobe replay sg1\./)
-      const { out } = await runCliInline(...command.split(" ").slice(2), "--json")
-      expect(JSON.parse(out).digest).toBe(await page.evaluate(digestOf))
-    })
+    // The page has a command for the run in which a wrong answer is right.
+    const digestOf = `${byId("replay")}.dataset.digest`
+    await page.until(`${digestOf} !== undefined`)
+    const before = await page.evaluate(digestOf)
+    await click(page, ["y", /This is another run/])
+    await page.until(`${digestOf} !== "${before}"`)
+    const command = String(await page.evaluate(`${byId("replay")}.textContent`))
+    expect(command).toMatch(/^npx snowglobe replay sg1\./)
+    const { out } = await runCliInline(...command.split(" ").slice(2), "--json")
+    expect(JSON.parse(out).digest).toBe(await page.evaluate(digestOf))
 
-    it("takes a fault back on a second click at the same time, and on Undo", async () => {
-      await click(page, ["space", /paused at 2 s/])
-      for (const button of [nodeOf("n2"), byId("undo")]) {
-        await page.tap(nodeOf("n2"))
-        await untilPanel(page, /used 1 fault/)
-        await page.tap(button)
-        expect(await untilPanel(page, /^(?!.*used 1 fault)/s)).toContain("paused at 2 s")
-      }
-    })
+    // The page takes a fault back on a second click at the same time, and on Undo.
+    await click(page, ["space", /paused at 2 s/])
+    for (const button of [nodeOf("n2"), byId("undo")]) {
+      await page.tap(nodeOf("n2"))
+      await untilPanel(page, /used 1 fault/)
+      await page.tap(button)
+      expect(await untilPanel(page, /^(?!.*used 1 fault)/s)).toContain("paused at 2 s")
+    }
 
-    it("refuses a fault after the end of a challenge", async () => {
-      await page.tap(byId("faults"))
-      for (const key of [..."isolate:n1@100s", "Enter"]) await page.type(key)
-      expect(await page.evaluate(`${byId("wrong")}.textContent`)).toMatch(/^The run of this challenge ends at [\d.]+ s/)
-    })
+    // The page refuses a fault after the end of a challenge.
+    await page.tap(byId("faults"))
+    for (const key of [..."isolate:n1@100s", "Enter"]) await page.type(key)
+    expect(await page.evaluate(`${byId("wrong")}.textContent`)).toMatch(/^The run of this challenge ends at [\d.]+ s/)
 
-    it("takes no fix from a double tap", async () => {
-      expect(await hitsAfter(page, "enter")).toBe(0)
-      await untilPanel(page, /Choose a fix/)
-    })
+    // The page takes no fix from a double tap.
+    expect(await hitsAfter(page, "enter")).toBe(0)
+    await untilPanel(page, /Choose a fix/)
 
-    it("shows the current step, and a finished one again without a way to change it", async () => {
-      const current = `document.querySelector('[aria-current="step"]').dataset.stage`
-      expect(await page.evaluate(`[${byId("about")}.innerText, ${current}, ${stage("Summary")}.disabled]`)).toEqual([
-        "Lesson 4",
-        "Fix it",
-        true,
-      ])
-      await page.tap(stage("Predict"))
-      await untilPanel(page, /How many.*You predicted “none”/s)
-      await page.type("b")
-      await click(page, ["space", /Choose a fix/])
-      expect(await saved(page)).toMatchObject({ progress: { answers: "a", next: "repair it" } })
-    })
+    // The page shows the current step, and a finished one again without a way to change it.
+    const current = `document.querySelector('[aria-current="step"]').dataset.stage`
+    expect(await page.evaluate(`[${byId("about")}.innerText, ${current}, ${stage("Summary")}.disabled]`)).toEqual([
+      "Lesson 4",
+      "Fix it",
+      true,
+    ])
+    await page.tap(stage("Predict"))
+    await untilPanel(page, /How many.*You predicted “none”/s)
+    await page.type("b")
+    await click(page, ["space", /Choose a fix/])
+    expect(await saved(page)).toMatchObject({ progress: { answers: "a", next: "repair it" } })
 
-    it("has a button for each fix after a wrong one", async () => {
-      await click(page, ["b", /✗ Choice b fails/])
-      expect(await page.evaluate(`${buttonOf("a")}?.innerText`)).toContain("wait for a quorum")
-      await click(page, ["a", /✔ Choice a passes/])
-      expect(await accessibilityViolations(page)).toEqual([])
-      // The clicked fix does not take the key for itself.
-      await page.type(" ")
-      await untilPanel(page, /^Summary/)
-    })
+    // The page has a button for each fix after a wrong one.
+    await click(page, ["b", /✗ Choice b fails/])
+    expect(await page.evaluate(`${buttonOf("a")}?.innerText`)).toContain("wait for a quorum")
+    await click(page, ["a", /✔ Choice a passes/])
+    expect(await accessibilityViolations(page)).toEqual([])
+    // The clicked fix does not take the key for itself.
+    await page.type(" ")
+    await untilPanel(page, /^Summary/)
   })
 
   it("names the attempt that a reload has ended, and keeps the summary, its download and the score during a repeat", async () => {

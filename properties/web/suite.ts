@@ -11,8 +11,6 @@ interface Suite {
   readonly browser: {
     /** Opens a page, which closes at the end of the test. An open page keeps drawing. */
     readonly open: Browser["open"]
-    /** Opens a page for several tests. The caller closes it. */
-    readonly openForSuite: Browser["open"]
   }
   /** The page that a command line saves. Each command line runs once. */
   readonly savedBy: (...args: readonly string[]) => Promise<string>
@@ -29,9 +27,8 @@ export const sharedBrowser = (): Suite => {
     rmSync(folder, { recursive: true })
   })
 
-  const openForSuite: Browser["open"] = (...given) => browser.open(...given)
   const open: Browser["open"] = async (...given) => {
-    const page = await openForSuite(...given)
+    const page = await browser.open(...given)
     onTestFinished(page.close)
     return page
   }
@@ -44,5 +41,5 @@ export const sharedBrowser = (): Suite => {
     files.set(line, file)
     return file
   }
-  return { folder, browser: { open, openForSuite }, savedBy }
+  return { folder, browser: { open }, savedBy }
 }

@@ -113,10 +113,12 @@ it.each([
 })
 
 const loop = "speedUpClock(); for (;;);"
+/** The fast clock would reach the default limits before the loop detector has inspected a slow machine twice. */
+const noLimits = ["--watchdog", "1h", "--time", "1h"]
 
 it.each([
   ["loops at its top level", loop, "", ["--watchdog", "1s"], "1 s of CPU time (--watchdog)"],
-  ["loops in a run", "", loop, [], /is stuck in an infinite loop at \S+exercise\.ts:\d+/],
+  ["loops in a run", "", loop, noLimits, /is stuck in an infinite loop at \S+exercise\.ts:\d+/],
   ["needs too long in all", loop, "", ["--time", "10s"], "10 s of CPU time (--time)"],
   // On a slow machine, loading can use up the CPU time first.
   ["only waits", "awaitGate()", "", ["--watchdog", "1s"], /it timed out after .* \(--watchdog\)/],

@@ -11,7 +11,7 @@ import { sourceOf } from "../../../src/lessons/explain/sources.ts"
 import { scheduleOf } from "../../../src/search/schedule.ts"
 import { Calls, GatewayRpcs } from "../../../src/systems/cluster/algorithm/messages.ts"
 import { confirmations, savedPages } from "../../../src/systems/cluster/invariants/ledger.ts"
-import { runs, sample } from "../../support/thorough/scale.ts"
+import { isThorough, runs, sample } from "../../support/thorough/scale.ts"
 import { faults, playing, violated } from "../play.ts"
 
 const { named, play } = playing("cluster")
@@ -89,7 +89,7 @@ it("the search checks the failover bound in at least 1 of 10 runs", () => {
     const { tally, findings } = checkRange(named("storm"), { seed: 2 }, run, run + 1)
     expect(findings).toEqual([])
     checked += tally.exercised["service-survives-a-region"] ?? 0
-    if (checked >= wanted) break
+    if (checked >= wanted && !isThorough) break
   }
   expect(checked).toBeGreaterThanOrEqual(wanted)
 })
