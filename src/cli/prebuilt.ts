@@ -1,4 +1,4 @@
-/** Prints `--version`, `--help` and `list` from data that was recorded when the package was packed, which saves loading 800 modules. */
+/** Prints `--version`, `--help` and `list` from data that was recorded when the package was packed, which saves loading the command. */
 import { existsSync, readFileSync } from "node:fs"
 import type { Groups, Listing } from "./output/listing.ts"
 

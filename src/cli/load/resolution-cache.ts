@@ -1,6 +1,6 @@
 /**
- * Speeds up the start of a process. Node resolves each of the command's thousands of import statements separately, and that takes longer
- * than compiling the modules.
+ * Speeds up the start of a process. Node resolves each of the thousands of import statements in Effect and in the sources separately,
+ * and that takes longer than compiling the modules.
  */
 import { type ResolveFnOutput, type ResolveHookSync, registerHooks } from "node:module"
 
