@@ -53,3 +53,10 @@ it("quotes the same error in whatever order the runs are added up", () => {
   const [forwards, backwards] = [tallies, tallies.toReversed()].map((all) => all.reduce(addTallies, emptyTally))
   expect(forwards?.failures).toEqual(backwards?.failures)
 })
+
+it("adds up each count of two tallies", () => {
+  const names = Object.entries(emptyTally).flatMap(([name, value]) => (value === 0 ? name : []))
+  const times = (factor: number) => Object.fromEntries(names.map((name, nth) => [name, factor * (nth + 1)]))
+  expect(names).toContain("unreturned")
+  expect(addTallies({ ...emptyTally, ...times(1) }, { ...emptyTally, ...times(2) })).toMatchObject(times(3))
+})

@@ -65,6 +65,13 @@ describe("an open screen", () => {
     expect(keys).toEqual([])
   })
 
+  it("takes the release of a mouse button for no second press", () => {
+    const onMouse = vi.fn()
+    const stdin = { read: () => "\u001b[<0;6;17M\u001b[<0;6;17m" } as NodeJS.ReadStream
+    withoutReports(stdin, { onMouse, onBackground: () => {} }).read()
+    expect(onMouse.mock.calls).toEqual([[{ what: "press", x: 5, y: 16 }]])
+  })
+
   it("takes no report of the terminal for keys, even if it arrives in pieces", async () => {
     const reports = fc.constantFrom<readonly [string, unknown]>(
       ["\u001b]11;rgb:fdfd/f6f6/e3e3\u001b\\", 0xfdf6e3],

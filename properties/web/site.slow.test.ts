@@ -5,7 +5,9 @@ import { dirname, join, posix } from "node:path"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
 import { lessons } from "#lessons"
 import { scenarios } from "#systems"
+import { progressScript } from "../../src/web/course/progress.ts"
 import { teasers } from "../../src/web/course/teasers.ts"
+import { progressKeyPrefix } from "../../src/web/page/stored-progress.ts"
 import { siteFiles } from "../tools/site/site.ts"
 import { chromium, type Page } from "./browser.ts"
 import { pressButton, untilPanel } from "./lesson-page.ts"
@@ -81,6 +83,13 @@ describe.skipIf(chromium === undefined)("the site in Chromium", () => {
     return page
   }
 
+  /** The HTML that the button "Save this run as a file" downloads, without its scripts. */
+  const savedCopyOf = (page: Page) =>
+    page.evaluate(`new Promise((resolve) => {
+      URL.createObjectURL = (blob) => (resolve(blob.text()), "javascript:void 0")
+      ${byId("save")}.click()
+    }).then((html) => html.replace(/<script.*?<\\/script>/gs, ""))`)
+
   const expectUsable = async (page: Page): Promise<void> => {
     for (const [width, height] of windows) {
       await page.resize(width, height)
@@ -127,6 +136,7 @@ describe.skipIf(chromium === undefined)("the site in Chromium", () => {
     await untilPanel(page, /Introduction/)
     await click("space", /How often/)
     await click("a", /The reason/)
+    expect(await savedCopyOf(page), "the site's links would be broken").not.toContain('id="site"')
     await goHome("Started")
     await page.tap(`${byId("progress")}.querySelector("a")`)
     await untilPanel(page, /The reason/)
@@ -141,6 +151,17 @@ describe.skipIf(chromium === undefined)("the site in Chromium", () => {
     await goHome(`✔ Done, ${tally}`)
     await untilShows(page, "progress", /^Finished lessons: 1 of 1/)
     await expectUsable(page)
+  })
+
+  it("continues with a lesson that is started before one that is new", async () => {
+    const file = join(folder, "two-lessons.html")
+    const tileOf = (name: string) =>
+      `<a href="${name}.html" data-lesson="${name}"><b>${name}</b><i class="progress"></i></a>`
+    writeFileSync(file, `<p id="progress"></p>${tileOf("first")}${tileOf("second")}${progressScript()}`)
+    const key = `"${progressKeyPrefix}" + location.pathname.replace("two-lessons.html", "second")`
+    const page = await browser.open(file, true, `localStorage.setItem(${key}, '{ "progress": {} }')`)
+    await untilShows(page, "progress", /Continue/)
+    expect(await page.evaluate(`${byId("progress")}.innerText`)).toContain("Continue with lesson second")
   })
 
   it("says on the home page that the browser cannot store anything", async () => {

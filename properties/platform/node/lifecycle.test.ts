@@ -18,7 +18,7 @@ import {
   withFaults,
   withinEvents,
 } from "#simulator/run"
-import { sleep } from "../network/simulate.ts"
+import { simulate, sleep } from "../network/simulate.ts"
 import { db, echo, open, polling, query, readyMillis, type Spec, scenarioWith, sleeping } from "./lifecycle.fixtures.ts"
 
 /** Runs migrations for this long, and then listens. */
@@ -34,6 +34,20 @@ const runUnder = (scenario: Scenario, faults: string) => {
   if (input._tag === "Failure") throw new Error(input.failure)
   return outsidePromises(() => run(scenario, input.success))
 }
+
+it("a server that closes waits for its open connections", async () => {
+  let closedAt = Number.NaN
+  const closing = () => {
+    const server = echo(() => void server.close(() => (closedAt = performance.now())))
+  }
+  await simulate({ app: closing }, async () => {
+    const socket = connect(7, "app")
+    await query(socket)
+    await sleep(1000)
+    socket.end()
+  })
+  expect(closedAt).toBeGreaterThan(1000)
+})
 
 describe("a node is ready", () => {
   const logging = () => {
