@@ -1,8 +1,10 @@
-/** Runs before every test file: it fixes fast-check's seed, and measures the cost of the file and of each test. */
+/** Runs before every test file: it fixes fast-check's seed, measures the cost of the file and of each test, and enforces the file's budget. */
 import * as fc from "fast-check"
 import { afterAll, beforeEach, expect } from "vitest"
+import { whyOverBudget } from "./cost/budgets.ts"
 import { startMeter } from "./cost/meter.ts"
-import { seed } from "./thorough/scale.ts"
+import { tierOf } from "./projects.ts"
+import { hasBudgets, seed } from "./thorough/scale.ts"
 
 // Each file starts with 100 runs for each property, also after a specification has changed that. `holds` would otherwise make up to 1,000.
 fc.configureGlobal({ ...fc.readConfigureGlobal(), seed, numRuns: 100 })
@@ -32,5 +34,8 @@ beforeEach(({ task }) => {
 const costOfFile = startMeter()
 // biome-ignore lint/correctness/noEmptyPattern: vitest reads the names of fixtures from this pattern
 afterAll(({}, file) => {
-  file.meta.cost = costOfFile()
+  const cost = costOfFile()
+  file.meta.cost = cost
+  const excess = hasBudgets && tierOf(file.name) === "slow" ? whyOverBudget(file.name, cost) : undefined
+  if (excess !== undefined) throw new Error(excess)
 })
