@@ -46,8 +46,10 @@ it("ignores the second pause that a repeated request causes, and posts nothing a
 
   const session = SlowSession.all[0] as SlowSession
   const respond = () => session.responses.shift()?.()
-  const pause = () => session.emit("Debugger.paused", { params: { callFrames: [{ location: { scriptId: "1" } }] } })
-  session.emit("Debugger.scriptParsed", { params: { scriptId: "1", url: "file:///snowglobe/world/world.js" } })
+  const frame = { this: { className: "World" }, location: { scriptId: "1" } }
+  const pause = () => session.emit("Debugger.paused", { params: { callFrames: [frame] } })
+  const url = new URL("../../../src/simulator/world/world.ts", import.meta.url).href
+  session.emit("Debugger.scriptParsed", { params: { scriptId: "1", url } })
   respond()
   vi.advanceTimersByTime(10)
   pause()
