@@ -6,7 +6,7 @@ import { Timeline } from "../../../src/simulator/kernel/event-queue.ts"
 import { cpuSeconds } from "./process-tree.ts"
 import { starts } from "./started.ts"
 
-/** The work that is the same on a fast and on a slow machine. */
+/** The work that hardly depends on the machine's speed. */
 export interface Work {
   /** The timers of the simulations in the test's own process. Each message, disk operation and timeout is one. */
   readonly events: number

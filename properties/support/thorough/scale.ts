@@ -5,8 +5,8 @@ import { drawValues } from "../../../src/simulator/run/sample-arbitrary.ts"
 const givenSeed = process.env.SNOWGLOBE_THOROUGH
 
 export const isThorough = givenSeed !== undefined
-/** The budgets of the slow files are for their usual number of runs. */
-export const hasBudgets = !isThorough
+/** The budgets of the slow files are for their usual number of runs, and for Linux. Elsewhere, some tests poll by starting `ps`. */
+export const hasBudgets = !isThorough && process.platform === "linux"
 /** The fast and the slow tests always use seed 1, so a new failure in them comes from a change to the code. */
 export const seed = Number(givenSeed ?? 1)
 
